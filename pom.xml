@@ -14,13 +14,22 @@
 
   <modules>
     <module>events</module>
-    <module>shard-store</module>
+    <module>shard-store/client</module>
+    <module>shard-store/node</module>
     <module>ingest</module>
-    <module>placement-streams</module>
+    <module>placement-streams/client</module>
+    <module>placement-streams/server</module>
+    <module>placement-streams/projection</module>
     <module>repair-streams</module>
     <module>s3-gateway</module>
-    <module>infra</module>
+    <module>infra/server</module>
+    <module>infra/tools</module>
+    <module>infra/billing</module>
+    <module>infra/simulator</module>
+    <module>infra/cli</module>
     <module>perf</module>
+    <module>infra/dist</module>
+    <module>infra/e2e</module>
   </modules>
 
   <properties>
@@ -64,12 +73,20 @@
       <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><version>24.0.0</version></dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>1.68.0</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>events</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>ingest</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-streams</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-projection</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>repair-streams</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>s3-gateway</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.cyxcloud</groupId><artifactId>infra</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>tools</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>billing</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>simulator</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>perf</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-api</artifactId><version>${kafka.version}</version></dependency>

@@ -5,16 +5,15 @@
   <parent><groupId>io.cyxcloud</groupId><artifactId>cyxcloud-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>ingest</artifactId>
   <name>CyxCloud ingest</name>
-  <description>The data path both ways: chunk, seal, encode, push, quorum; locate, read, decode</description>
+  <description>Data path: checksums, encryption, erasure coding, quorum writes, reads and rebuilds</description>
 
   <properties><test.forks>2</test.forks></properties>
 
   <dependencies>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>events</artifactId></dependency>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store-client</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store-node</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -5,16 +5,16 @@
   <parent><groupId>io.cyxcloud</groupId><artifactId>cyxcloud-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>repair-streams</artifactId>
   <name>CyxCloud repair-streams</name>
-  <description>Repair: decides from shard events, rebuilds shards beside the nodes</description>
+  <description>Repair and rebalancing: deciders, topology and agent</description>
 
   <properties><test.forks>2</test.forks></properties>
 
   <dependencies>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>events</artifactId></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>ingest</artifactId></dependency>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-streams</artifactId></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-client</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams-test-utils</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -5,17 +5,17 @@
   <parent><groupId>io.cyxcloud</groupId><artifactId>cyxcloud-parent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>s3-gateway</artifactId>
   <name>CyxCloud s3-gateway</name>
-  <description>The S3 API on Vert.x</description>
+  <description>S3, IAM and STS APIs on Vert.x</description>
 
   <properties><test.forks>2</test.forks></properties>
 
   <dependencies>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>events</artifactId></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>ingest</artifactId></dependency>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-streams</artifactId></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-client</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>iam</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><scope>test</scope></dependency>

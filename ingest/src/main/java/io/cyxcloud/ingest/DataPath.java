@@ -1,9 +1,14 @@
 package io.cyxcloud.ingest;
 
-import io.cyxcloud.ingest.read.FetchingRebuilder;
+import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.api.IngestConfig;
+import io.cyxcloud.ingest.api.ShardRebuilder;
+import io.cyxcloud.ingest.api.StreamReader;
+import io.cyxcloud.ingest.api.StreamWriter;
+import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.read.LabelReader;
 import io.cyxcloud.ingest.read.PrefetchingReader;
-import io.cyxcloud.ingest.seal.KeyRing;
+import io.cyxcloud.ingest.rebuild.FetchingRebuilder;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardFailureReporter;
 import io.cyxcloud.ingest.shards.ShardTransport;
@@ -11,7 +16,8 @@ import io.cyxcloud.ingest.shards.Workspace;
 import io.cyxcloud.ingest.write.PipelinedWriter;
 
 /**
- * The data path of one process: a writer, a reader and inline bodies that share one memory budget. Does not own the transport, the log or the keys. Thread-safe.
+ * The data path of one process: a writer, a reader and inline bodies that share one memory budget.
+ * Does not own the transport, the log or the keys. Thread-safe.
  */
 public final class DataPath {
     private final Workspace workspace;
@@ -20,9 +26,10 @@ public final class DataPath {
     private final InlineBodies inlineBodies;
 
     /**
- * Creates a data path.
- * @param reporter the reporter name in events about missing or corrupt shards
- */
+     * Creates a data path.
+     *
+     * @param reporter the reporter name in events about missing or corrupt shards
+     */
     public DataPath(
             IngestConfig config,
             ChunkDirectory directory,
@@ -43,9 +50,7 @@ public final class DataPath {
         this.inlineBodies = new InlineBodies(keys);
     }
 
-    /**
- * Creates a rebuilder for a process that only repairs shards and so needs no keys.
- */
+    /** Creates a rebuilder for a process that only repairs shards and so needs no keys. */
     public static ShardRebuilder rebuilder(
             IngestConfig config,
             ChunkDirectory directory,
@@ -68,9 +73,7 @@ public final class DataPath {
         return reader;
     }
 
-    /**
- * Returns the reader of the stream labels stored in chunks, used to recover lost metadata.
- */
+    /** Returns the reader of the stream labels stored in chunks, used to recover lost metadata. */
     public LabelReader labels() {
         return reader.labels();
     }
@@ -79,16 +82,12 @@ public final class DataPath {
         return inlineBodies;
     }
 
-    /**
- * Returns the unreserved bytes of the memory budget. Equals the entire budget when idle.
- */
+    /** Returns the unreserved bytes of the memory budget. Equals the entire budget when idle. */
     public long freeBytes() {
         return workspace.budget().freeBytes();
     }
 
-    /**
- * Returns the bytes of buffers in use by this process's data paths, or 0 when idle.
- */
+    /** Returns the bytes of buffers in use by this process's data paths, or 0 when idle. */
     public long usedBytes() {
         return workspace.usedBytes();
     }

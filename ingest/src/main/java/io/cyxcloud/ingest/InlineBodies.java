@@ -2,14 +2,17 @@ package io.cyxcloud.ingest;
 
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.ingest.core.ChunkPlan;
-import io.cyxcloud.ingest.seal.KeyChoice;
-import io.cyxcloud.ingest.seal.KeyProvider;
-import io.cyxcloud.ingest.seal.KeyRing;
-import io.cyxcloud.ingest.seal.EncryptedSegment;
+import io.cyxcloud.ingest.crypto.EncryptedSegment;
+import io.cyxcloud.ingest.crypto.KeyProvider;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.KeyChoice;
+import io.cyxcloud.ingest.keys.KeyRing;
+
 import java.nio.charset.StandardCharsets;
 
 /**
- * Encrypts and decrypts bodies that are stored inline in the event log. An inline body is a single segment whose associated data marks it as inline. Thread-safe.
+ * Encrypts and decrypts bodies that are stored inline in the event log. An inline body is a single
+ * segment whose associated data marks it as inline. Thread-safe.
  */
 public final class InlineBodies {
     private static final byte[] ASSOCIATED_DATA = "cyx-inline".getBytes(StandardCharsets.US_ASCII);
@@ -27,34 +30,40 @@ public final class InlineBodies {
     }
 
     /**
- * Returns an instance that wraps data keys with the chosen key.
- * @throws IngestException {@code NO_SUCH_KEY} or {@code KEY_DISABLED}
- */
+     * Returns an instance that wraps data keys with the chosen key.
+     *
+     * @throws IngestException {@code NO_SUCH_KEY} or {@code KEY_DISABLED}
+     */
     public InlineBodies with(KeyChoice choice) {
         return new InlineBodies(ring, choice);
     }
 
     /**
- * Encrypts a body of at most 64 KiB with a new data key.
- * @throws IngestException {@code KEY}
- */
+     * Encrypts a body of at most 64 KiB with a new data key.
+     *
+     * @throws IngestException {@code KEY}
+     */
     public ObjectBody.Inline encrypt(byte[] body) {
         if (body.length > ChunkPlan.SEGMENT_BYTES) {
-            throw new IllegalArgumentException("body of " + body.length + " bytes is too large to store inline");
+            throw new IllegalArgumentException(
+                    "body of " + body.length + " bytes is too large to store inline");
         }
         EncryptedSegment segment = EncryptedSegment.encrypt(keys, ASSOCIATED_DATA, body);
         return new ObjectBody.Inline(segment.key(), segment.ciphertext(), body.length);
     }
 
     /**
- * Decrypts a body produced by {@link #encrypt}.
- * @throws IngestException {@code KEY} or {@code CORRUPT}
- */
+     * Decrypts a body produced by {@link #encrypt}.
+     *
+     * @throws IngestException {@code KEY} or {@code CORRUPT}
+     */
     public byte[] decrypt(ObjectBody.Inline body) {
-        byte[] plain = new EncryptedSegment(body.key(), body.ciphertext()).decrypt(keys, ASSOCIATED_DATA);
+        byte[] plain =
+                new EncryptedSegment(body.key(), body.ciphertext()).decrypt(keys, ASSOCIATED_DATA);
         if (plain == null || plain.length != body.lengthBytes()) {
             throw new IngestException(
-                    IngestException.Kind.CORRUPT, "inline body does not match its authentication tag");
+                    IngestException.Kind.CORRUPT,
+                    "inline body does not match its authentication tag");
         }
         return plain;
     }

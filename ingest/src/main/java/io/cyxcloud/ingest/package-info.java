@@ -1,7 +1,4 @@
-/**
- * The data path both ways: chunk, seal, encode, push, quorum; locate, read, decode. Blocking calls
- * for virtual threads; everything that is held in memory is counted against one budget.
- */
+/** Assembles the data path. Calls block and are meant for virtual threads. */
 @NullMarked
 package io.cyxcloud.ingest;
 

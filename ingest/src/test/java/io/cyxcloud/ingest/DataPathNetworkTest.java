@@ -12,14 +12,24 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome.Rebuilt;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome.Intact;
+import io.cyxcloud.ingest.api.BodySource;
+import io.cyxcloud.ingest.api.IngestConfig;
+import io.cyxcloud.ingest.api.ShardRebuilder;
+import io.cyxcloud.ingest.api.ShardRebuilder.Outcome.Intact;
+import io.cyxcloud.ingest.api.ShardRebuilder.Outcome.Rebuilt;
 import io.cyxcloud.ingest.core.ChunkSizing;
-import io.cyxcloud.ingest.seal.FileKeyProvider;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.ShardClientConfig;
 import io.cyxcloud.shardstore.protocol.NetThreads;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -31,14 +41,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the data path with RS(4,2) over mutual TLS against six nodes with real disks.
- */
+/** Tests the data path with RS(4,2) over mutual TLS against six nodes with real disks. */
 class DataPathNetworkTest {
     private static final IngestConfig CONFIG =
             new IngestConfig(

@@ -21,18 +21,31 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome.Failed;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome.Rebuilt;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome.Intact;
 import io.cyxcloud.ingest.SimulatedCluster.Fault;
+import io.cyxcloud.ingest.api.BodySink;
+import io.cyxcloud.ingest.api.BodySource;
+import io.cyxcloud.ingest.api.IngestConfig;
+import io.cyxcloud.ingest.api.ShardRebuilder;
+import io.cyxcloud.ingest.api.ShardRebuilder.Outcome;
+import io.cyxcloud.ingest.api.ShardRebuilder.Outcome.Failed;
+import io.cyxcloud.ingest.api.ShardRebuilder.Outcome.Intact;
+import io.cyxcloud.ingest.api.ShardRebuilder.Outcome.Rebuilt;
+import io.cyxcloud.ingest.api.StreamReader;
+import io.cyxcloud.ingest.api.StreamWriter;
 import io.cyxcloud.ingest.core.ChunkSizing;
+import io.cyxcloud.ingest.crypto.DataKey;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.ClientKey;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.KeyChoice;
 import io.cyxcloud.ingest.read.LabelReader.LabelledChunk;
-import io.cyxcloud.ingest.seal.ClientKey;
-import io.cyxcloud.ingest.seal.DataKey;
-import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.ingest.seal.KeyChoice;
 import io.netty.buffer.ByteBuf;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -47,10 +60,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class DataPathTest {
     private static final int CHUNK = 1 << 20;
@@ -104,9 +113,7 @@ class DataPathTest {
         return body;
     }
 
-    /**
- * Returns a source that delivers a random number of bytes per read.
- */
+    /** Returns a source that delivers a random number of bytes per read. */
     private BodySource source(byte[] body) {
         ByteBuffer remaining = ByteBuffer.wrap(body);
         return into -> {
@@ -170,7 +177,8 @@ class DataPathTest {
         assertThat(read(List.of(stream), 0, body.length)).isEqualTo(body);
     }
 
-    private void assertRandomRangesReadBack(List<StreamManifest> streams, byte[] body) throws IOException {
+    private void assertRandomRangesReadBack(List<StreamManifest> streams, byte[] body)
+            throws IOException {
         for (int i = 0; i < 5 && body.length > 0; i++) {
             int from = random.nextInt(body.length);
             int lengthMax = random.nextBoolean() ? 200_000 : body.length;
@@ -542,7 +550,9 @@ class DataPathTest {
         Map<String, Integer> counts = new TreeMap<>();
         cluster.nodes.forEach(node ->
                 counts.merge(
-                        node.location().datacenter(), shardsOnNode(stream, node).size(), Integer::sum));
+                        node.location().datacenter(),
+                        shardsOnNode(stream, node).size(),
+                        Integer::sum));
         assertThat(counts.values()).allMatch(count -> count <= 4);
     }
 
@@ -570,8 +580,8 @@ class DataPathTest {
                     return 1;
                 };
         StreamId stream = new StreamId(UUID.randomUUID());
-        assertThatThrownBy(
-                        () -> path.writer().write(stream, StorageClass.STANDARD, failingSource, 1000))
+        assertThatThrownBy(() ->
+                        path.writer().write(stream, StorageClass.STANDARD, failingSource, 1000))
                 .hasMessage("the client is gone");
     }
 
@@ -667,7 +677,8 @@ class DataPathTest {
         assertThat(rebuilder.rebuild(location, Map.of(5, target)).get(5))
                 .isInstanceOf(Rebuilt.class);
         assertThat(cluster.holds(target.id(), new ShardId(chunk, 5))).isTrue();
-        assertThat(rebuilder.rebuild(location, Map.of(5, target)).get(5)).isInstanceOf(Intact.class);
+        assertThat(rebuilder.rebuild(location, Map.of(5, target)).get(5))
+                .isInstanceOf(Intact.class);
     }
 
     @Test
@@ -691,7 +702,8 @@ class DataPathTest {
         awaitAllShardsStored(stream);
         ChunkId chunk = new ChunkId(stream.stream(), 0);
         for (int index = 0; index < 3; index++) {
-            cluster.lose(new ShardId(chunk, index)); // ten sources remain, and one of them is corrupt
+            cluster.lose(
+                    new ShardId(chunk, index)); // ten sources remain, and one of them is corrupt
         }
         cluster.flipSilently(new ShardId(chunk, 3));
         cluster.failingChecksum.add(new ShardId(chunk, 5));

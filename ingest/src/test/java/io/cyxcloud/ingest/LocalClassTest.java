@@ -11,12 +11,21 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome.Rebuilt;
 import io.cyxcloud.ingest.SimulatedCluster.Fault;
+import io.cyxcloud.ingest.api.IngestConfig;
+import io.cyxcloud.ingest.api.ShardRebuilder;
+import io.cyxcloud.ingest.api.ShardRebuilder.Outcome;
+import io.cyxcloud.ingest.api.ShardRebuilder.Outcome.Rebuilt;
 import io.cyxcloud.ingest.core.ChunkSizing;
-import io.cyxcloud.ingest.seal.FileKeyProvider;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.netty.buffer.ByteBuf;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -28,13 +37,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests reads, write quorums and rebuilds for the LOCAL storage class, which uses local parity groups.
+ * Tests reads, write quorums and rebuilds for the LOCAL storage class, which uses local parity
+ * groups.
  */
 class LocalClassTest {
     private static final int SHARDS = 16;
@@ -69,8 +75,9 @@ class LocalClassTest {
     }
 
     /**
- * Writes the body and waits for all shards, not just the quorum, so that a test can lose any of them.
- */
+     * Writes the body and waits for all shards, not just the quorum, so that a test can lose any of
+     * them.
+     */
     private StreamManifest write() throws IOException {
         ByteBuffer remaining = ByteBuffer.wrap(body);
         StreamManifest stream =
@@ -130,7 +137,8 @@ class LocalClassTest {
                 unreadable++;
                 assertThatThrownBy(() -> read(stream))
                         .isInstanceOf(IngestException.class)
-                        .hasMessageContaining("12 of 16 shards are readable, which LRC(12,2,2) cannot");
+                        .hasMessageContaining(
+                                "12 of 16 shards are readable, which LRC(12,2,2) cannot");
             }
         }
         assertThat(unreadable).isEqualTo(252);
@@ -163,8 +171,9 @@ class LocalClassTest {
     }
 
     /**
- * The first group loses four shards and is unrecoverable. The second loses one and can be repaired locally.
- */
+     * The first group loses four shards and is unrecoverable. The second loses one and can be
+     * repaired locally.
+     */
     @Test
     void unrecoverableShardsDoNotBlockRecoverableOnes() throws IOException {
         StreamManifest stream = write();
@@ -185,8 +194,8 @@ class LocalClassTest {
     }
 
     /**
- * Returns the number of source shards read, excluding the stat and put request to each target.
- */
+     * Returns the number of source shards read, excluding the stat and put request to each target.
+     */
     private int requestsToRebuild(StreamManifest stream, int... lost) throws IOException {
         ChunkLocation location = cluster.locate(stream.stream(), 0, 1).getFirst();
         Map<Integer, NodeInfo> targets = new TreeMap<>();

@@ -6,9 +6,21 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.ingest.api.BodySink;
+import io.cyxcloud.ingest.api.BodySource;
+import io.cyxcloud.ingest.api.IngestConfig;
+import io.cyxcloud.ingest.api.StreamWriter;
 import io.cyxcloud.ingest.core.ChunkSizing;
-import io.cyxcloud.ingest.seal.FileKeyProvider;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.netty.buffer.ByteBuf;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -24,14 +36,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Verifies that thirty stalled bodies do not block other writes when there is memory for only ten chunks.
+ * Verifies that thirty stalled bodies do not block other writes when there is memory for only ten
+ * chunks.
  */
 @Timeout(60)
 class PausedBodiesTest {
@@ -44,9 +52,7 @@ class PausedBodiesTest {
     private final CountDownLatch resume = new CountDownLatch(1);
     private DataPath path;
 
-    /**
- * Blocks until resumed and calls its listener periodically in the meantime.
- */
+    /** Blocks until resumed and calls its listener periodically in the meantime. */
     private static final class Pause {
         private final CountDownLatch resume;
         private Runnable listener = () -> {};
@@ -66,9 +72,7 @@ class PausedBodiesTest {
         }
     }
 
-    /**
- * A source that pauses after delivering a given number of bytes.
- */
+    /** A source that pauses after delivering a given number of bytes. */
     private static final class PausingBody implements BodySource {
         private final ByteBuffer remaining;
         private final int pauseAt;
@@ -127,9 +131,7 @@ class PausedBodiesTest {
         cluster.close();
     }
 
-    /**
- * A sink that accepts a given number of bytes and then blocks until resumed.
- */
+    /** A sink that accepts a given number of bytes and then blocks until resumed. */
     private static final class PausingSink implements BodySink {
         private final ByteBuffer read;
         private final int pauseAt;

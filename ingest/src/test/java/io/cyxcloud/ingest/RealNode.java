@@ -8,8 +8,8 @@ import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.shardstore.disk.EngineConfig;
-import io.cyxcloud.shardstore.disk.ShardEngine;
+import io.cyxcloud.shardstore.engine.ShardEngine;
+import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.NodeReport;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
@@ -23,6 +23,7 @@ import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.cyxcloud.shardstore.server.ServerLimits;
 import io.cyxcloud.shardstore.server.ShardServer;
 import io.netty.buffer.ByteBuf;
+
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
@@ -34,9 +35,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/**
- * A storage node with a real disk and a real socket, but without an event log.
- */
+/** A storage node with a real disk and a real socket, but without an event log. */
 final class RealNode implements ShardHandler, AutoCloseable {
     final NodeInfo info;
     private final Path directory;
@@ -107,9 +106,7 @@ final class RealNode implements ShardHandler, AutoCloseable {
         return new ShardException(ShardFailure.REJECTED, "the data path does not use this request");
     }
 
-    /**
- * Flips one bit in the first byte of the shard on disk.
- */
+    /** Flips one bit in the first byte of the shard on disk. */
     void flipOnDisk(ShardId id) throws IOException {
         ShardSlice slice = engine.read(id, 0, 64);
         byte[] prefix = new byte[64];
@@ -137,9 +134,7 @@ final class RealNode implements ShardHandler, AutoCloseable {
         throw new IllegalStateException(id + " is not in the first 16 MiB of any file");
     }
 
-    /**
- * Stops the server and keeps the disk.
- */
+    /** Stops the server and keeps the disk. */
     void stopListening() {
         server.close();
     }

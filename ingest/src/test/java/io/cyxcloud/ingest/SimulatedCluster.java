@@ -17,6 +17,8 @@ import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.api.ChunkTarget;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.shardstore.hash.Blake3;
@@ -25,6 +27,9 @@ import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -41,27 +46,21 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates in-memory storage nodes with injectable faults, the event log, and the chunk directory derived from it.
+ * Simulates in-memory storage nodes with injectable faults, the event log, and the chunk directory
+ * derived from it.
  */
 final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirectory, AutoCloseable {
-    /**
- * A fault injected into a node.
- */
+    /** A fault injected into a node. */
     enum Fault {
         /** Every request fails. */
         DOWN,
-        /**
- * Every request fails, and the cluster map shows the node as failed.
- */
+        /** Every request fails, and the cluster map shows the node as failed. */
         KNOWN_DOWN,
         /** Requests fail with DISK_FULL. */
         FULL,
-        /**
- * Requests block until {@link #resumeHungNodes} is called.
- */
+        /** Requests block until {@link #resumeHungNodes} is called. */
         HANGS
     }
 
@@ -72,9 +71,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     final Set<ShardId> failingChecksum = ConcurrentHashMap.newKeySet();
     final List<ShardEvent> reports = Collections.synchronizedList(new ArrayList<>());
 
-    /**
- * The log time on which leases are based.
- */
+    /** The log time on which leases are based. */
     volatile long logMs = System.currentTimeMillis();
 
     final List<PlacementEvent> placements = Collections.synchronizedList(new ArrayList<>());
@@ -86,9 +83,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     private final Random random;
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
 
-    /**
- * Simulates only the event log and the directory, for use with real nodes.
- */
+    /** Simulates only the event log and the directory, for use with real nodes. */
     SimulatedCluster(List<NodeInfo> nodes, Random random) {
         this.random = random;
         this.nodes.addAll(nodes);
@@ -107,9 +102,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
         }
     }
 
-    /**
- * Releases the requests that are blocked on hung nodes.
- */
+    /** Releases the requests that are blocked on hung nodes. */
     void resumeHungNodes() {
         released.complete(null);
     }
@@ -120,9 +113,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
         return shuffled.subList(0, count);
     }
 
-    /**
- * Corrupts a stored shard in a way that no transport checksum detects.
- */
+    /** Corrupts a stored shard in a way that no transport checksum detects. */
     void flipSilently(ShardId id) {
         content.values()
                 .forEach(shards ->

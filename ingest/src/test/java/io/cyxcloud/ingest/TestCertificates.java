@@ -1,6 +1,15 @@
 package io.cyxcloud.ingest;
 
 import io.cyxcloud.events.value.TlsFiles;
+
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -14,18 +23,10 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
 import java.util.Optional;
-import javax.security.auth.x500.X500Principal;
-import org.bouncycastle.asn1.x509.BasicConstraints;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/**
- * A temporary cluster CA in a test directory.
- */
+import javax.security.auth.x500.X500Principal;
+
+/** A temporary cluster CA in a test directory. */
 final class TestCertificates {
     private static final X500Principal NAME = new X500Principal("CN=test cluster");
 
@@ -38,9 +39,7 @@ final class TestCertificates {
         write("ca.pem", "CERTIFICATE", certificate(authority, Optional.empty()));
     }
 
-    /**
- * Issues the TLS files for the identity {@code cyx://ROLE/NAME}.
- */
+    /** Issues the TLS files for the identity {@code cyx://ROLE/NAME}. */
     TlsFiles issue(String role, String name) throws IOException {
         KeyPair own = newKeys();
         String uri = "cyx://" + role + "/" + name;

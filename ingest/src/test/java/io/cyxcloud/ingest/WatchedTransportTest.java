@@ -9,13 +9,15 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.SimulatedCluster.Fault;
 import io.cyxcloud.ingest.shards.WatchedTransport;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 class WatchedTransportTest {
     private static final ShardId SHARD =
@@ -82,9 +84,7 @@ class WatchedTransportTest {
         assertThat(reported).hasSize(1);
     }
 
-    /**
- * Returns whether no node was reported for fifteen periods.
- */
+    /** Returns whether no node was reported for fifteen periods. */
     private boolean isQuiet() {
         return System.nanoTime() - reportedNanos > Duration.ofMillis(300).toNanos();
     }

@@ -1,6 +1,6 @@
 package io.cyxcloud.perf;
 
-import io.cyxcloud.infra.CommandProvider;
+import io.cyxcloud.cli.CommandProvider;
 
 /** Adds {@code bench} to the {@code cyxcloud} command. */
 public final class BenchProvider implements CommandProvider {

@@ -1,4 +1,4 @@
-/** The {@code bench} command of {@code cyxcloud}: whole-system and kernel benchmarks. */
+/** The {@code cyxcloud bench} command. */
 @NullMarked
 package io.cyxcloud.perf;
 

@@ -2,14 +2,14 @@ package io.cyxcloud.perf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.infra.CyxCloud;
-import java.nio.file.Path;
+import io.cyxcloud.cli.CyxCloud;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Checks that the generated man pages include the benchmark commands.
- */
+import java.nio.file.Path;
+
+/** Checks that the generated man pages include the benchmark commands. */
 class ManualTest {
     @Test
     void generatesManPagesForBenchmarks(@TempDir Path directory) {

@@ -1,16 +1,19 @@
 package io.cyxcloud.repair;
 
-import io.cyxcloud.ingest.IngestConfig;
+import io.cyxcloud.ingest.api.IngestConfig;
 import io.cyxcloud.ingest.core.ChunkSizing;
 import io.cyxcloud.repair.core.RepairBudget;
 import io.cyxcloud.repair.core.RepairLimits;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
 import io.cyxcloud.repair.core.pace.ThrottleLimits;
+
 import java.nio.file.Path;
 
 /**
  * Configuration of a repair process.
- * @param stateDir directory of the decider's state stores; may be deleted while the process is stopped
+ *
+ * @param stateDir directory of the decider's state stores; may be deleted while the process is
+ *     stopped
  * @param streamThreads number of Kafka Streams threads for the decider
  * @param repairsInFlightMax chunks that this process rebuilds concurrently
  * @param limits grace period, lease and backoff of repairs
@@ -28,9 +31,7 @@ public record RepairConfig(
         ThrottleLimits throttle,
         BalanceLimits balance,
         IngestConfig dataPath) {
-    /**
- * Allows five concurrent rebuilds of 4 MiB chunks, each with its data and parity in memory.
- */
+    /** Allows five concurrent rebuilds of 4 MiB chunks, each with its data and parity in memory. */
     private static final IngestConfig SMALL =
             new IngestConfig(
                     new ChunkSizing.Fixed(4 << 20), 16 << 10, 32L << 20, 1, 2, 30_000, 50, 2_000);

@@ -2,32 +2,28 @@ package io.cyxcloud.repair;
 
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.log.EventLog;
-import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.log.StreamsClients;
 import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.ingest.ChunkDirectory;
 import io.cyxcloud.ingest.DataPath;
-import io.cyxcloud.ingest.ShardRebuilder;
+import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.api.ShardRebuilder;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.repair.agent.ObservedRebuilder;
 import io.cyxcloud.repair.agent.RepairAgent;
-import io.cyxcloud.repair.agent.RepairListener;
 import io.cyxcloud.repair.agent.RepairExecutor;
+import io.cyxcloud.repair.agent.RepairListener;
 import io.cyxcloud.repair.balance.HeldChunks;
 import io.cyxcloud.repair.balance.RebalanceLeader;
 import io.cyxcloud.repair.core.RepairLoad;
 import io.cyxcloud.repair.streams.RepairTopology;
 import io.cyxcloud.repair.streams.SmallRocksDb;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.CloseOptions.GroupMembershipOperation;
@@ -37,8 +33,16 @@ import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThr
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
 /**
- * A repair process. It runs the decider as a Kafka Streams application, a repair agent and, if elected, the rebalancer. Any number of processes share the work. Does not own the log, the directory or the transport. Thread-safe.
+ * A repair process. It runs the decider as a Kafka Streams application, a repair agent and, if
+ * elected, the rebalancer. Any number of processes share the work. Does not own the log, the
+ * directory or the transport. Thread-safe.
  */
 public final class RepairService implements AutoCloseable {
     public static final String APPLICATION_ID = "cyx-repair";
@@ -49,9 +53,7 @@ public final class RepairService implements AutoCloseable {
     private static final int COMMIT_INTERVAL_MS = 100;
     private static final int TRANSACTION_TIMEOUT_MS = 10_000;
 
-    /**
- * Time after which other processes take over from an unresponsive one.
- */
+    /** Time after which other processes take over from an unresponsive one. */
     private static final int SESSION_TIMEOUT_MS = 6_000;
 
     private static final int RECORDS_BUFFERED_PER_PARTITION = 500;
@@ -76,11 +78,13 @@ public final class RepairService implements AutoCloseable {
     }
 
     /**
- * Starts the service. Repairs begin once the decider's partitions are assigned. The topics must exist.
- * @param chunks lists the chunks on each node, for rebalancing
- * @param map supplies the latest cluster map
- * @param listener notified of rebuilt and copied shards
- */
+     * Starts the service. Repairs begin once the decider's partitions are assigned. The topics must
+     * exist.
+     *
+     * @param chunks lists the chunks on each node, for rebalancing
+     * @param map supplies the latest cluster map
+     * @param listener notified of rebuilt and copied shards
+     */
     public static RepairService start(
             RepairConfig config,
             KafkaAccess kafka,
@@ -131,7 +135,8 @@ public final class RepairService implements AutoCloseable {
     static Map<String, Object> streamsProperties(RepairConfig config) {
         Map<String, Object> p = new HashMap<>();
         p.put(StreamsConfig.APPLICATION_ID_CONFIG, APPLICATION_ID);
-        // The newer protocol's consumer calls into another thread several times per partition and poll.
+        // The newer protocol's consumer calls into another thread several times per partition and
+        // poll.
         p.put(StreamsConfig.GROUP_PROTOCOL_CONFIG, "classic");
         p.put(
                 StreamsConfig.mainConsumerPrefix(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG),
@@ -165,9 +170,7 @@ public final class RepairService implements AutoCloseable {
         };
     }
 
-    /**
- * Returns whether the decider has its partitions and is processing.
- */
+    /** Returns whether the decider has its partitions and is processing. */
     public boolean isRunning() {
         return streams.state() == KafkaStreams.State.RUNNING;
     }

@@ -5,32 +5,33 @@ import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.repair.core.pace.ReadLatencyThrottler;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
+import io.cyxcloud.repair.core.pace.ReadLatencyThrottler;
 import io.cyxcloud.repair.core.pace.ThrottleLimits;
-import java.time.Duration;
-import java.util.Map;
-import java.util.function.Supplier;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Supplier;
+
 /**
- * Consumes heartbeats on its own thread and publishes the resulting background throttle. Thread-safe.
- * 
- * <p>It starts a few minutes back in the topic, so that a process that joins running repairs knows the earlier read latency. If the log is unreachable, the last throttle stays in effect; no repairs can be scheduled then anyway.
+ * Consumes heartbeats on its own thread and publishes the resulting background throttle.
+ * Thread-safe.
+ *
+ * <p>It starts a few minutes back in the topic, so that a process that joins running repairs knows
+ * the earlier read latency. If the log is unreachable, the last throttle stays in effect; no
+ * repairs can be scheduled then anyway.
  */
 final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ThrottleFeed.class);
 
-    /**
- * With 1,000 nodes this is about 200,000 records, which take a second to process.
- */
+    /** With 1,000 nodes this is about 200,000 records, which take a second to process. */
     private static final Duration WARM_UP = Duration.ofMinutes(3);
 
-    /**
- * Interval between throttle updates.
- */
+    /** Interval between throttle updates. */
     private static final long UPDATE_INTERVAL_MS = 500;
 
     private static final Duration BACKOFF = Duration.ofSeconds(5);
@@ -66,7 +67,9 @@ final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable 
                         opened.run(this::onEntry);
                     }
                 } catch (RuntimeException e) {
-                    LOG.warn("cannot read heartbeats; keeping the current repair throttle: {}", e.toString());
+                    LOG.warn(
+                            "cannot read heartbeats; keeping the current repair throttle: {}",
+                            e.toString());
                     sinceMs = System.currentTimeMillis();
                     Thread.sleep(BACKOFF);
                 }
@@ -89,21 +92,23 @@ final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable 
         } catch (UnreadableRecordException e) {
             LOG.debug("skipping unreadable heartbeat", e);
         }
-        if (entry.timestampMs() >= nextUpdateMs || entry.timestampMs() < nextUpdateMs - WARM_UP.toMillis()) {
+        if (entry.timestampMs() >= nextUpdateMs
+                || entry.timestampMs() < nextUpdateMs - WARM_UP.toMillis()) {
             nextUpdateMs = entry.timestampMs() + UPDATE_INTERVAL_MS;
             throttle = foreground.throttle();
             logIfChanged(throttle.ofCluster());
         }
     }
 
-    /**
- * Logs the throttle fraction when it has halved, doubled or returned to 1.
- */
+    /** Logs the throttle fraction when it has halved, doubled or returned to 1. */
     private void logIfChanged(double fraction) {
-        if (fraction <= loggedFraction / 2 || fraction >= loggedFraction * 2 || (fraction == 1 && loggedFraction < 1)) {
+        if (fraction <= loggedFraction / 2
+                || fraction >= loggedFraction * 2
+                || (fraction == 1 && loggedFraction < 1)) {
             loggedFraction = fraction;
             LOG.info(
-                    "repair and rebalancing use {} % of their budget: gateway read latency at the nodes is {} us, baseline {} us",
+                    "repair and rebalancing use {} % of their budget: gateway read latency at the"
+                        + " nodes is {} us, baseline {} us",
                     Math.round(100 * fraction),
                     Math.round(foreground.latencyUs()),
                     Math.round(foreground.baselineUs()));

@@ -1,4 +1,4 @@
-/** Repair: decides from shard events what is rebuilt, and rebuilds it beside the nodes. */
+/** Starts the repair service: the repair topology, the agent and the rebalancer. */
 @NullMarked
 package io.cyxcloud.repair;
 

@@ -1,25 +1,27 @@
 package io.cyxcloud.s3;
 
 import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.StreamReader;
-import io.cyxcloud.ingest.StreamWriter;
-import io.cyxcloud.placement.client.Metadata;
-import io.cyxcloud.s3.core.Credentials;
-import io.cyxcloud.s3.core.AccessKeyLimiter;
-import io.cyxcloud.s3.handlers.Backend;
-import io.cyxcloud.s3.handlers.InventoryWriter;
-import io.cyxcloud.s3.handlers.AccessLogObjectWriter;
-import io.cyxcloud.s3.handlers.S3Dispatcher;
+import io.cyxcloud.ingest.api.StreamReader;
+import io.cyxcloud.ingest.api.StreamWriter;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.s3.auth.core.AccessKeyLimiter;
+import io.cyxcloud.s3.auth.core.Credentials;
+import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.dispatch.S3Dispatcher;
 import io.cyxcloud.s3.http.S3Server;
 import io.cyxcloud.s3.http.ServerLimits;
 import io.cyxcloud.s3.iam.IamApi;
 import io.cyxcloud.s3.iam.IamDirectory;
-import java.util.UUID;
+import io.cyxcloud.s3.inventory.InventoryWriter;
+import io.cyxcloud.s3.logging.AccessLogObjectWriter;
+import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.RequestListener;
+
 import org.jspecify.annotations.Nullable;
 
-/**
- * A running S3 endpoint. Thread-safe. Does not own the metadata client or the data path.
- */
+import java.util.UUID;
+
+/** A running S3 endpoint. Thread-safe. Does not own the metadata client or the data path. */
 public final class S3Gateway implements AutoCloseable {
     private final S3Server server;
     private final AccessLogObjectWriter logObjects;
@@ -32,9 +34,11 @@ public final class S3Gateway implements AutoCloseable {
     }
 
     /**
- * Starts a gateway and returns once it is listening.
- * @throws java.io.UncheckedIOException if the address cannot be bound or the TLS files are unusable
- */
+     * Starts a gateway and returns once it is listening.
+     *
+     * @throws java.io.UncheckedIOException if the address cannot be bound or the TLS files are
+     *     unusable
+     */
     public static S3Gateway start(
             GatewayConfig config,
             Metadata metadata,
@@ -44,9 +48,7 @@ public final class S3Gateway implements AutoCloseable {
         return start(config, Credentials.of(config.root()), metadata, writer, reader, inline);
     }
 
-    /**
- * Starts a gateway that also accepts access keys other than the root key.
- */
+    /** Starts a gateway that also accepts access keys other than the root key. */
     public static S3Gateway start(
             GatewayConfig config,
             Credentials credentials,
@@ -57,9 +59,7 @@ public final class S3Gateway implements AutoCloseable {
         return start(config, credentials, metadata, writer, reader, inline, RequestListener.none());
     }
 
-    /**
- * Starts a gateway that reports every request to a listener.
- */
+    /** Starts a gateway that reports every request to a listener. */
     public static S3Gateway start(
             GatewayConfig config,
             Credentials credentials,
@@ -72,9 +72,10 @@ public final class S3Gateway implements AutoCloseable {
     }
 
     /**
- * Starts a gateway that also serves the IAM API.
- * @param directory null to disable the IAM API
- */
+     * Starts a gateway that also serves the IAM API.
+     *
+     * @param directory null to disable the IAM API
+     */
     public static S3Gateway start(
             GatewayConfig config,
             Credentials credentials,
@@ -112,7 +113,8 @@ public final class S3Gateway implements AutoCloseable {
                                         directory,
                                         config.root().ownerId(),
                                         backend.nowMs()),
-                        new AccessKeyLimiter(config.requestsPerSecondMax(), config.requestsPerKeyMax()));
+                        new AccessKeyLimiter(
+                                config.requestsPerSecondMax(), config.requestsPerKeyMax()));
         ServerLimits limits =
                 new ServerLimits(
                         config.headerBytesMax(),
@@ -129,51 +131,39 @@ public final class S3Gateway implements AutoCloseable {
                 backend);
     }
 
-    /**
- * Returns the bound port.
- */
+    /** Returns the bound port. */
     public int port() {
         return server.port();
     }
 
-    /**
- * Returns the writer of server access log objects.
- */
+    /** Returns the writer of server access log objects. */
     public AccessLogObjectWriter logObjects() {
         return logObjects;
     }
 
-    /**
- * Returns the writer of bucket inventories.
- */
+    /** Returns the writer of bucket inventories. */
     public InventoryWriter inventoryObjects() {
         return inventoryObjects;
     }
 
-    /**
- * Returns the number of requests being handled.
- */
+    /** Returns the number of requests being handled. */
     public int requestsInFlight() {
         return server.requestsInFlight();
     }
 
-    /**
- * Returns the number of concurrent requests above which the gateway responds with SlowDown.
- */
+    /** Returns the number of concurrent requests above which the gateway responds with SlowDown. */
     public int requestsInFlightMax() {
         return server.requestsInFlightMax();
     }
 
-    /**
- * Returns the number of open connections, including idle ones.
- */
+    /** Returns the number of open connections, including idle ones. */
     public int connections() {
         return server.connections();
     }
 
     /**
- * Stops accepting requests, waits up to the shutdown timeout for those in flight, and stops.
- */
+     * Stops accepting requests, waits up to the shutdown timeout for those in flight, and stops.
+     */
     @Override
     public void close() {
         server.close();

@@ -1,4 +1,4 @@
-/** The S3 API: a façade that starts the gateway, and its configuration. */
+/** Starts the S3 gateway. */
 @NullMarked
 package io.cyxcloud.s3;
 

@@ -9,23 +9,12 @@ import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.s3.core.Credential;
-import io.cyxcloud.s3.core.Credentials;
-import io.cyxcloud.s3.core.Owner;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.UUID;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.Credentials;
+import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.protocol.core.Owner;
+
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.retry.RetryMode;
@@ -47,9 +37,21 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.TaggingDirective;
 import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 
-/**
- * Tests over HTTP how bucket policies apply to a second user and to anonymous clients.
- */
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Tests over HTTP how bucket policies apply to a second user and to anonymous clients. */
 class AccessIT {
     private static final String ALICE = "a".repeat(64);
     private static final String BOB = "b".repeat(64);
@@ -135,14 +137,15 @@ class AccessIT {
                 .replace('\'', '"');
     }
 
-    /**
- * Builds a statement. Resources are space-separated and omit the ARN prefix.
- */
+    /** Builds a statement. Resources are space-separated and omit the ARN prefix. */
     private static String statement(
             String effect, String principal, String action, String resources) {
         return "{'Effect':'%s','Principal':%s,'Action':[%s],'Resource':[%s]}"
                 .formatted(
-                        effect, principal, quotedList("s3:", action), quotedList("arn:aws:s3:::", resources));
+                        effect,
+                        principal,
+                        quotedList("s3:", action),
+                        quotedList("arn:aws:s3:::", resources));
     }
 
     private static String quotedList(String before, String words) {
@@ -157,9 +160,7 @@ class AccessIT {
         return statement("Allow", "'*'", action, resources);
     }
 
-    /**
- * The condition is evaluated when the upload is created, not again for each part.
- */
+    /** The condition is evaluated when the upload is created, not again for each part. */
     @Test
     void policyCanRequireSseCForMultipartUploads() {
         policy(
@@ -312,9 +313,7 @@ class AccessIT {
                 .isEqualTo("body");
     }
 
-    /**
- * Write permission must not let a user read through a copy.
- */
+    /** Write permission must not let a user read through a copy. */
     @Test
     void copyNeedsPermissionOnSourceAndDestination() {
         policy(toBob("PutObject", BUCKET + "/*"), toBob("GetObject", BUCKET + "/public/*"));
@@ -374,9 +373,7 @@ class AccessIT {
                         b -> b.bucket(BUCKET).key("other").tagging(t -> t.tagSet(List.of()))));
     }
 
-    /**
- * A header that the operation ignores does not satisfy a condition.
- */
+    /** A header that the operation ignores does not satisfy a condition. */
     @Test
     void ignoredTagHeaderSatisfiesNoCondition() {
         policy(
@@ -541,9 +538,7 @@ class AccessIT {
         assertThat(status("GET", "/" + BUCKET + "/public/k")).isEqualTo(200);
     }
 
-    /**
- * The change is made as if by another gateway, so this one is not notified.
- */
+    /** The change is made as if by another gateway, so this one is not notified. */
     @Test
     void seesRemotePolicyChangeWithinTwoSeconds() {
         policy(toAll("GetObject", BUCKET + "/*"));
@@ -561,9 +556,7 @@ class AccessIT {
                 .until(() -> status("GET", "/" + BUCKET + "/public/k") == 403);
     }
 
-    /**
- * A policy belongs to the bucket id, not to the bucket name.
- */
+    /** A policy belongs to the bucket id, not to the bucket name. */
     @Test
     void recreatedBucketDoesNotInheritPolicy() {
         alice.createBucket(b -> b.bucket("moved"));

@@ -2,16 +2,16 @@ package io.cyxcloud.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.http.HttpRequest;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/**
- * Verifies that a version denied by its id cannot be read by timestamp either.
- */
+import java.net.http.HttpRequest;
+import java.nio.file.Path;
+
+/** Verifies that a version denied by its id cannot be read by timestamp either. */
 class AsOfVersionIdIT {
     private static final String POLICY =
             """

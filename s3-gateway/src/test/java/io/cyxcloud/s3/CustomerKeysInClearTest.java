@@ -9,25 +9,25 @@ import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.s3.core.Addressing;
-import io.cyxcloud.s3.core.Headers;
-import io.cyxcloud.s3.core.Peer;
-import io.cyxcloud.s3.core.RequestHead;
-import io.cyxcloud.s3.core.S3Exception;
-import io.cyxcloud.s3.handlers.RequestContext;
-import io.cyxcloud.s3.handlers.S3Dispatcher;
+import io.cyxcloud.s3.dispatch.S3Dispatcher;
+import io.cyxcloud.s3.protocol.core.Addressing;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.Peer;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.request.RequestContext;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests SSE-C keys sent without TLS, using requests with simulated peer addresses.
- */
+/** Tests SSE-C keys sent without TLS, using requests with simulated peer addresses. */
 class CustomerKeysInClearTest {
     private static final RequestHead PUT =
             RequestHead.of(
@@ -77,18 +77,30 @@ class CustomerKeysInClearTest {
     void rejectsCustomerKeysWithoutTlsUnlessConfigured() throws IOException {
         S3Dispatcher usual = gateway(false);
         assertThatThrownBy(() ->
-                        usual.dispatch(PUT, MemoryBackend.body(""), REMOTE_PLAINTEXT, new RequestContext("id")))
+                        usual.dispatch(
+                                PUT,
+                                MemoryBackend.body(""),
+                                REMOTE_PLAINTEXT,
+                                new RequestContext("id")))
                 .isInstanceOf(S3Exception.class)
                 .hasMessageContaining("must be made over a secure connection");
         for (Peer secure : List.of(new Peer("10.0.0.1", true), new Peer("127.0.0.1", false))) {
             assertThat(
-                            usual.dispatch(PUT, MemoryBackend.body(""), secure, new RequestContext("id"))
+                            usual.dispatch(
+                                            PUT,
+                                            MemoryBackend.body(""),
+                                            secure,
+                                            new RequestContext("id"))
                                     .status())
                     .isEqualTo(200);
         }
         assertThat(
                         gateway(true)
-                                .dispatch(PUT, MemoryBackend.body(""), REMOTE_PLAINTEXT, new RequestContext("id"))
+                                .dispatch(
+                                        PUT,
+                                        MemoryBackend.body(""),
+                                        REMOTE_PLAINTEXT,
+                                        new RequestContext("id"))
                                 .status())
                 .isEqualTo(200);
     }

@@ -4,18 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.ingest.seal.KeyFile;
-import io.cyxcloud.s3.core.Credential;
-import java.io.IOException;
-import java.net.URI;
-import java.nio.file.Path;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.KeyFile;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.config.GatewayConfig;
+
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -29,6 +29,10 @@ import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryptionRule;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
 
 /**
  * Tests encryption request and response headers, using inline objects, which are really encrypted.
@@ -177,7 +181,10 @@ class EncryptionIT {
         assertThat(got.ssekmsKeyId()).isEqualTo("one");
         assertThat(got.bucketKeyEnabled()).isTrue();
         rejected(400, "KMS.NotFoundException", () -> putWithKmsKey("none"));
-        rejected(400, "KMS.NotFoundException", () -> putWithKmsKey(null)); // the default key name is aws/s3
+        rejected(
+                400,
+                "KMS.NotFoundException",
+                () -> putWithKmsKey(null)); // the default key name is aws/s3
         rejected(400, "KMS.DisabledException", () -> putWithKmsKey("off"));
     }
 

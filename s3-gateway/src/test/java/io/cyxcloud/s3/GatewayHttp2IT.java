@@ -1,17 +1,32 @@
 package io.cyxcloud.s3;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.s3.core.Credential;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.http.PemPair;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Configuration;
+import software.amazon.awssdk.services.s3.presigner.S3Presigner;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -28,21 +43,10 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.services.s3.S3Configuration;
-import software.amazon.awssdk.services.s3.presigner.S3Presigner;
 
-/**
- * Tests HTTP/2 with the JDK client, which multiplexes presigned requests over one connection.
- */
+import javax.net.ssl.SSLContext;
+
+/** Tests HTTP/2 with the JDK client, which multiplexes presigned requests over one connection. */
 @Timeout(120)
 class GatewayHttp2IT {
     private static final Credential ROOT = Credential.root("key", "secret", "id", "name");
@@ -155,9 +159,7 @@ class GatewayHttp2IT {
         expect(404, get().build());
     }
 
-    /**
- * The socket buffer fills and drains constantly, and no stream may stall.
- */
+    /** The socket buffer fills and drains constantly, and no stream may stall. */
     @Test
     void concurrentLargeReadsAllComplete() {
         HttpRequest get = get().build();

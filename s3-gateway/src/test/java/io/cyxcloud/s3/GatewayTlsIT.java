@@ -1,13 +1,31 @@
 package io.cyxcloud.s3;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.s3.core.Credential;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.http.PemPair;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,28 +40,14 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.Locale;
 import java.util.Random;
+
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.apache5.Apache5HttpClient;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.services.s3.S3Client;
 
-/**
- * Tests a gateway with a TLS endpoint.
- */
+/** Tests a gateway with a TLS endpoint. */
 class GatewayTlsIT {
     private static final Credential ROOT =
             Credential.root("tls-key", "tls-secret", "tls-id", "tls");
@@ -162,9 +166,7 @@ class GatewayTlsIT {
         }
     }
 
-    /**
- * A TLS client that is disconnected while sending never reads the response.
- */
+    /** A TLS client that is disconnected while sending never reads the response. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -211,9 +213,7 @@ class GatewayTlsIT {
                 .hasMessageContaining("endpoint.key is not the key of the first certificate");
     }
 
-    /**
- * Sends an anonymous request, reads the whole response and returns its status.
- */
+    /** Sends an anonymous request, reads the whole response and returns its status. */
     private static int statusOfGet(SSLSocket socket) throws IOException {
         socket.getOutputStream()
                 .write("GET / HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(US_ASCII));

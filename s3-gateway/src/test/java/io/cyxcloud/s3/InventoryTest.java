@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketEvent.BucketConfigured;
@@ -12,19 +13,27 @@ import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.s3.core.Addressing;
-import io.cyxcloud.s3.core.Headers;
-import io.cyxcloud.s3.core.Peer;
-import io.cyxcloud.s3.core.RequestHead;
-import io.cyxcloud.s3.core.S3Error;
-import io.cyxcloud.s3.core.S3Exception;
-import io.cyxcloud.s3.core.inventory.InventorySchedule;
-import io.cyxcloud.s3.core.inventory.InventorySchedule.DueReport;
-import io.cyxcloud.s3.handlers.Backend;
-import io.cyxcloud.s3.handlers.InventoryWriter;
-import io.cyxcloud.s3.handlers.Reply;
-import io.cyxcloud.s3.handlers.RequestContext;
-import io.cyxcloud.s3.handlers.S3Dispatcher;
+import io.cyxcloud.s3.dispatch.S3Dispatcher;
+import io.cyxcloud.s3.inventory.InventoryWriter;
+import io.cyxcloud.s3.inventory.core.InventorySchedule;
+import io.cyxcloud.s3.inventory.core.InventorySchedule.DueReport;
+import io.cyxcloud.s3.protocol.core.Addressing;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.Peer;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.Reply;
+import io.cyxcloud.s3.request.RequestContext;
+
+import org.apache.avro.file.DataFileStream;
+import org.apache.avro.generic.GenericDatumReader;
+import org.apache.avro.generic.GenericRecord;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,16 +46,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.zip.GZIPInputStream;
-import org.apache.avro.file.DataFileStream;
-import org.apache.avro.generic.GenericDatumReader;
-import org.apache.avro.generic.GenericRecord;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests inventory configurations and the delivery of inventories to another bucket.
- */
+/** Tests inventory configurations and the delivery of inventories to another bucket. */
 class InventoryTest {
     private static final BucketId SOURCE = new BucketId(new UUID(0, 1));
     private static final BucketId TARGET = new BucketId(new UUID(0, 2));
@@ -143,15 +144,17 @@ class InventoryTest {
     }
 
     /**
- * Uses more keys than fit on one listing page, with bodies small enough to be stored inline.
- */
+     * Uses more keys than fit on one listing page, with bodies small enough to be stored inline.
+     */
     @Test
     void anInventoryHasALineForEachObjectAndAManifestThatNamesItsFiles() throws Exception {
         int count = 1_234;
         for (int i = 0; i < count; i++) {
             assertThat(send("PUT", "/stock/a%20b/" + i, "x".repeat(i % 7)).status()).isEqualTo(200);
         }
-        assertThat(send("PUT", "/stock?inventory&id=all", CONFIGURATION.formatted("lists")).status())
+        assertThat(
+                        send("PUT", "/stock?inventory&id=all", CONFIGURATION.formatted("lists"))
+                                .status())
                 .isEqualTo(200);
         DueReport due = due();
         InventoryWriter inventories = new InventoryWriter(backend);

@@ -1,8 +1,19 @@
 package io.cyxcloud.s3;
 
 import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.s3.core.Credential;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.config.GatewayConfig;
+
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.http.SdkHttpMethod;
+import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.http.auth.aws.signer.AwsV4FamilyHttpSigner.AuthLocation;
+import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -12,14 +23,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.http.SdkHttpMethod;
-import software.amazon.awssdk.http.SdkHttpRequest;
-import software.amazon.awssdk.http.auth.aws.signer.AwsV4FamilyHttpSigner.AuthLocation;
-import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.services.s3.S3Client;
 
 /** A gateway on a loopback port over in-memory storage, with clients for it. */
 final class LoopbackGateway implements AutoCloseable {
@@ -54,9 +57,7 @@ final class LoopbackGateway implements AutoCloseable {
                         .build();
     }
 
-    /**
- * Returns a client that signs with the root key.
- */
+    /** Returns a client that signs with the root key. */
     S3Client client() {
         return s3;
     }
@@ -65,9 +66,7 @@ final class LoopbackGateway implements AutoCloseable {
         return endpoint.resolve(target);
     }
 
-    /**
- * Returns a presigned PUT URL with arbitrary query parameters and signed headers.
- */
+    /** Returns a presigned PUT URL with arbitrary query parameters and signed headers. */
     URI presignPut(String path, Consumer<SdkHttpRequest.Builder> members) {
         SdkHttpRequest.Builder request =
                 SdkHttpRequest.builder().method(SdkHttpMethod.PUT).uri(endpoint.resolve(path));

@@ -2,14 +2,15 @@ package io.cyxcloud.s3;
 
 import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.placement.client.Metadata;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.s3.acl.core.Ownership;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.body.RequestBody;
-import io.cyxcloud.s3.core.Credential;
-import io.cyxcloud.s3.core.Credentials;
-import io.cyxcloud.s3.core.Regions;
-import io.cyxcloud.s3.core.acl.Ownership;
-import io.cyxcloud.s3.handlers.Backend;
+import io.cyxcloud.s3.protocol.core.Regions;
+import io.cyxcloud.s3.request.Backend;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -18,9 +19,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/**
- * Builds in-memory backends for dispatcher tests.
- */
+/** Builds in-memory backends for dispatcher tests. */
 final class MemoryBackend {
     private MemoryBackend() {}
 
@@ -45,8 +44,9 @@ final class MemoryBackend {
     }
 
     /**
- * Returns a backend whose commands depend only on the requests. It encrypts no body into a command.
- */
+     * Returns a backend whose commands depend only on the requests. It encrypts no body into a
+     * command.
+     */
     static Backend reproducible(Metadata metadata, Path masterKey, long nowMs, Supplier<UUID> ids)
             throws IOException {
         MemoryStreams streams = new MemoryStreams();
@@ -67,9 +67,7 @@ final class MemoryBackend {
                 0);
     }
 
-    /**
- * Returns a request body with the given text.
- */
+    /** Returns a request body with the given text. */
     static RequestBody body(String text) {
         ByteBuffer unread = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
         int length = unread.remaining();

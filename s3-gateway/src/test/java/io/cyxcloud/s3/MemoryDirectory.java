@@ -1,7 +1,9 @@
 package io.cyxcloud.s3;
 
+import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
+import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
@@ -14,31 +16,32 @@ import io.cyxcloud.events.identity.IdentityCommand.SetUserQuota;
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.EntityChanged;
 import io.cyxcloud.events.identity.IdentityEvent.EntityDeleted;
-import io.cyxcloud.events.identity.EncryptedSecret;
-import io.cyxcloud.events.query.IdentityReply;
-import io.cyxcloud.events.state.EntityRow;
-import io.cyxcloud.events.state.UserRow;
-import io.cyxcloud.ingest.seal.SecretCipher;
-import io.cyxcloud.placement.core.Decision;
-import io.cyxcloud.placement.core.identity.EntityDecider;
-import io.cyxcloud.placement.core.identity.EntityState;
-import io.cyxcloud.placement.core.identity.IdentityDecider;
-import io.cyxcloud.placement.core.identity.IdentityFold;
-import io.cyxcloud.placement.core.identity.IdentityState;
-import io.cyxcloud.s3.core.AccessKeys;
+import io.cyxcloud.events.identity.IdentityReply;
+import io.cyxcloud.events.identity.UserRow;
+import io.cyxcloud.ingest.keys.SecretCipher;
+import io.cyxcloud.placement.identity.core.EntityDecider;
+import io.cyxcloud.placement.identity.core.EntityState;
+import io.cyxcloud.placement.identity.core.IdentityDecider;
+import io.cyxcloud.placement.identity.core.IdentityFold;
+import io.cyxcloud.placement.identity.core.IdentityState;
+import io.cyxcloud.placement.runtime.core.Decision;
+import io.cyxcloud.s3.auth.core.AccessKeys;
 import io.cyxcloud.s3.iam.IamDirectory;
 import io.cyxcloud.s3.iam.WebIdentities;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.s3.identity.SessionTokens;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory IAM directory that uses the real deciders and updates the gateway's keys synchronously.
+ * An in-memory IAM directory that uses the real deciders and updates the gateway's keys
+ * synchronously.
  */
 final class MemoryDirectory implements IamDirectory {
     private final Map<String, UserRow> users = new TreeMap<>();

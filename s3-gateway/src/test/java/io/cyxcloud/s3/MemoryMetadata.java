@@ -18,8 +18,8 @@ import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.query.ListedUpload;
 import io.cyxcloud.events.query.ListedVersion;
-import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.PartPage;
@@ -41,9 +41,12 @@ import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
-import io.cyxcloud.placement.client.FoundVersion;
-import io.cyxcloud.placement.client.Metadata;
-import io.cyxcloud.s3.core.Hashes;
+import io.cyxcloud.placement.api.FoundVersion;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.s3.protocol.core.Hashes;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -56,7 +59,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /** The reference model of the metadata: maps, under one lock. */
 final class MemoryMetadata implements Metadata {
@@ -199,7 +201,7 @@ final class MemoryMetadata implements Metadata {
     private Bucket content(BucketId id) {
         Bucket bucket = contents.get(id);
         if (bucket == null) {
-            throw new io.cyxcloud.placement.client.NoSuchBucketException(id.toString());
+            throw new io.cyxcloud.placement.api.NoSuchBucketException(id.toString());
         }
         return bucket;
     }

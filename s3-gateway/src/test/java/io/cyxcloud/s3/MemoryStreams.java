@@ -5,13 +5,16 @@ import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.WrappedKey;
-import io.cyxcloud.ingest.BodySink;
-import io.cyxcloud.ingest.BodySource;
-import io.cyxcloud.ingest.IngestException;
-import io.cyxcloud.ingest.StreamReader;
-import io.cyxcloud.ingest.StreamWriter;
-import io.cyxcloud.ingest.seal.KeyChoice;
+import io.cyxcloud.ingest.api.BodySink;
+import io.cyxcloud.ingest.api.BodySource;
+import io.cyxcloud.ingest.api.StreamReader;
+import io.cyxcloud.ingest.api.StreamWriter;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.KeyChoice;
 import io.netty.buffer.Unpooled;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,11 +23,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
-/**
- * An in-memory data path with 64 KiB chunks and failure injection.
- */
+/** An in-memory data path with 64 KiB chunks and failure injection. */
 final class MemoryStreams implements StreamWriter, StreamReader {
     private static final int CHUNK_BYTES = 64 << 10;
 
@@ -45,9 +45,7 @@ final class MemoryStreams implements StreamWriter, StreamReader {
         readsFailAfterFirstChunk = fail;
     }
 
-    /**
- * Ignores the key and stores plaintext. {@code DataPathTest} covers encryption.
- */
+    /** Ignores the key and stores plaintext. {@code DataPathTest} covers encryption. */
     @Override
     public MemoryStreams with(KeyChoice choice) {
         return this;
@@ -96,7 +94,8 @@ final class MemoryStreams implements StreamWriter, StreamReader {
     public void read(List<StreamManifest> manifests, long offset, long length, BodySink sink)
             throws IOException {
         if (readsFail) {
-            throw new IngestException(IngestException.Kind.UNREADABLE, "only 9 of 10 shards are readable");
+            throw new IngestException(
+                    IngestException.Kind.UNREADABLE, "only 9 of 10 shards are readable");
         }
         long skip = offset;
         long remaining = length;

@@ -4,26 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.s3.core.Credential;
-import io.cyxcloud.s3.core.Hashes;
-import java.io.IOException;
-import java.net.URI;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Base64;
-import java.util.List;
-import java.util.Objects;
-import java.util.Random;
-import java.util.stream.Stream;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.protocol.core.Hashes;
+
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -43,9 +34,20 @@ import software.amazon.awssdk.services.s3.model.ObjectPart;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 
-/**
- * Tests checksums of multipart uploads with the AWS SDK.
- */
+import java.io.IOException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/** Tests checksums of multipart uploads with the AWS SDK. */
 class MultipartChecksumIT {
     private static final Credential ROOT = Credential.root("CYXKEY", "cyx/secret+", "root", "root");
     private static final String BUCKET = "bucket";
@@ -54,9 +56,7 @@ class MultipartChecksumIT {
     private static S3Gateway gateway;
     private static S3Client s3;
 
-    /**
- * A client that sends checksums only when required.
- */
+    /** A client that sends checksums only when required. */
     private static S3Client plain;
 
     @BeforeAll
@@ -291,9 +291,10 @@ class MultipartChecksumIT {
     }
 
     private static String checksum(ChecksumAlgorithm algorithm, byte[] body) {
-        io.cyxcloud.s3.core.ChecksumAlgorithm.Running running =
+        io.cyxcloud.s3.protocol.core.ChecksumAlgorithm.Running running =
                 Objects.requireNonNull(
-                                io.cyxcloud.s3.core.ChecksumAlgorithm.ofName(algorithm.toString()))
+                                io.cyxcloud.s3.protocol.core.ChecksumAlgorithm.ofName(
+                                        algorithm.toString()))
                         .start();
         running.update(ByteBuffer.wrap(body));
         return running.base64();

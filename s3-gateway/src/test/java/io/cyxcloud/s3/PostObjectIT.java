@@ -1,16 +1,31 @@
 package io.cyxcloud.s3;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.s3.core.AmzDate;
-import io.cyxcloud.s3.core.Credential;
-import io.cyxcloud.s3.core.Credentials;
-import io.cyxcloud.s3.core.Hashes;
-import io.cyxcloud.s3.core.IsoTime;
-import io.cyxcloud.s3.core.SigningScope;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.s3.auth.core.AmzDate;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.Credentials;
+import io.cyxcloud.s3.auth.core.SigningScope;
+import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.protocol.core.Hashes;
+import io.cyxcloud.s3.protocol.core.IsoTime;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.ResponseBytes;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,20 +43,8 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.core.ResponseBytes;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
-/**
- * Tests browser form uploads (POST Object) over HTTP.
- */
+/** Tests browser form uploads (POST Object) over HTTP. */
 class PostObjectIT {
     private static final String SECRET = "post-secret";
     private static final Credential ROOT = Credential.root("post-key", SECRET, "post-id", "poster");
@@ -93,9 +96,7 @@ class PostObjectIT {
         return Base64.getEncoder().encodeToString(json.getBytes(UTF_8));
     }
 
-    /**
- * Signs a form. {@code conditions} are added to those that the signature needs.
- */
+    /** Signs a form. {@code conditions} are added to those that the signature needs. */
     private static Map<String, String> signed(Map<String, String> fields, String conditions) {
         long nowMs = System.currentTimeMillis();
         String date = AmzDate.format(nowMs);
@@ -226,9 +227,7 @@ class PostObjectIT {
                 .satisfies(tag -> assertThat(tag.value()).isEqualTo("b c"));
     }
 
-    /**
- * The file's length is known only at its end, and it contains a near match of the boundary.
- */
+    /** The file's length is known only at its end, and it contains a near match of the boundary. */
     @Test
     void storesFileAboveInlineLimit() throws Exception {
         byte[] file = new byte[3_000_001];
@@ -338,16 +337,15 @@ class PostObjectIT {
                 post(
                         signed(
                                 Map.of("key", "k", "x-amz-meta-a", "1\nSet-Cookie: b"),
-                                "[\"starts-with\", \"$key\", \"\"], [\"starts-with\", \"$x-amz-meta-a\", \"\"]"),
+                                "[\"starts-with\", \"$key\", \"\"], [\"starts-with\","
+                                    + " \"$x-amz-meta-a\", \"\"]"),
                         file),
                 400,
                 "InvalidArgument");
         assertNothingStored();
     }
 
-    /**
- * A body that ends before the final boundary must not create an object.
- */
+    /** A body that ends before the final boundary must not create an object. */
     @Test
     void truncatedFormStoresNothing() throws Exception {
         byte[] body =

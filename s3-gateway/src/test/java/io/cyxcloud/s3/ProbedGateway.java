@@ -1,8 +1,9 @@
 package io.cyxcloud.s3;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketRules;
@@ -10,21 +11,24 @@ import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.query.BucketReply;
 import io.cyxcloud.events.query.ObjectReply;
-import io.cyxcloud.placement.client.Metadata;
-import io.cyxcloud.s3.core.Addressing;
-import io.cyxcloud.s3.core.AmzDate;
-import io.cyxcloud.s3.core.CanonicalRequest;
-import io.cyxcloud.s3.core.Hashes;
-import io.cyxcloud.s3.core.Headers;
-import io.cyxcloud.s3.core.PayloadMode;
-import io.cyxcloud.s3.core.Peer;
-import io.cyxcloud.s3.core.RequestHead;
-import io.cyxcloud.s3.core.S3Exception;
-import io.cyxcloud.s3.core.SigningScope;
-import io.cyxcloud.s3.core.api.S3Api;
-import io.cyxcloud.s3.handlers.Reply;
-import io.cyxcloud.s3.handlers.RequestContext;
-import io.cyxcloud.s3.handlers.S3Dispatcher;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.s3.auth.core.AmzDate;
+import io.cyxcloud.s3.auth.core.CanonicalRequest;
+import io.cyxcloud.s3.auth.core.PayloadMode;
+import io.cyxcloud.s3.auth.core.SigningScope;
+import io.cyxcloud.s3.dispatch.S3Dispatcher;
+import io.cyxcloud.s3.operations.core.S3Api;
+import io.cyxcloud.s3.protocol.core.Addressing;
+import io.cyxcloud.s3.protocol.core.Hashes;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.Peer;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.request.Reply;
+import io.cyxcloud.s3.request.RequestContext;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
@@ -41,10 +45,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The real dispatcher and handlers over in-memory metadata, with a fixed clock and ids. Every probe starts from the same state, so equal requests have equal outcomes. Not thread-safe.
+ * The real dispatcher and handlers over in-memory metadata, with a fixed clock and ids. Every probe
+ * starts from the same state, so equal requests have equal outcomes. Not thread-safe.
  */
 final class ProbedGateway {
     static final long NOW_MS = 1_800_000_000_000L;

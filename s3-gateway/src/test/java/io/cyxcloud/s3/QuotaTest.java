@@ -11,26 +11,26 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.placement.client.QuotaDocument;
-import io.cyxcloud.s3.core.Addressing;
-import io.cyxcloud.s3.core.Headers;
-import io.cyxcloud.s3.core.Peer;
-import io.cyxcloud.s3.core.RequestHead;
-import io.cyxcloud.s3.core.S3Error;
-import io.cyxcloud.s3.core.S3Exception;
-import io.cyxcloud.s3.handlers.RequestContext;
-import io.cyxcloud.s3.handlers.S3Dispatcher;
+import io.cyxcloud.s3.dispatch.S3Dispatcher;
+import io.cyxcloud.s3.protocol.core.Addressing;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.Peer;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.request.RequestContext;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Verifies that writes succeed until the bucket's quota is used up.
- */
+/** Verifies that writes succeed until the bucket's quota is used up. */
 class QuotaTest {
     private static final String PUBLIC_WRITE_POLICY =
             """

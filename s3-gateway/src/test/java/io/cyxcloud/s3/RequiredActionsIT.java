@@ -7,11 +7,27 @@ import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.s3.core.Credential;
-import io.cyxcloud.s3.core.Credentials;
-import io.cyxcloud.s3.core.Owner;
-import io.cyxcloud.s3.core.policy.IdentityPolicies;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.Credentials;
+import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.policy.core.IdentityPolicies;
+import io.cyxcloud.s3.protocol.core.Owner;
+
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,21 +43,10 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
-import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Tests over HTTP the actions that as-of reads and request headers require, and the ListBuckets limit.
+ * Tests over HTTP the actions that as-of reads and request headers require, and the ListBuckets
+ * limit.
  */
 class RequiredActionsIT {
     private static final String BUCKET = "of-alice";
@@ -157,7 +162,8 @@ class RequiredActionsIT {
         IdentityPolicies both = identity("bob", allow("s3:*", "cyx:*"));
         readAsOf(bob);
         keys.computeIfPresent(
-                "bob", (_, key) -> key.with(both.withSessionPolicy(document("", allow("s3:*")), "id")));
+                "bob",
+                (_, key) -> key.with(both.withSessionPolicy(document("", allow("s3:*")), "id")));
         denied(() -> readAsOf(bob));
     }
 
@@ -366,7 +372,10 @@ class RequiredActionsIT {
     }
 
     private IdentityPolicies identity(String user, String statement) {
-        var parsed = IdentityPolicies.NONE.withSessionPolicy(document("", statement), "id").sessionPolicy();
+        var parsed =
+                IdentityPolicies.NONE
+                        .withSessionPolicy(document("", statement), "id")
+                        .sessionPolicy();
         IdentityPolicies policies = new IdentityPolicies(Objects.requireNonNull(parsed), null);
         keys.computeIfPresent(user, (_, key) -> key.with(policies));
         return policies;

@@ -3,30 +3,19 @@ package io.cyxcloud.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.ingest.IngestException;
 import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.s3.core.Credential;
-import io.cyxcloud.s3.core.Hashes;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
-import java.util.Random;
-import java.util.function.Consumer;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.protocol.core.Hashes;
+
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
@@ -57,9 +46,22 @@ import software.amazon.awssdk.services.s3.model.UploadPartCopyResponse;
 import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 import software.amazon.awssdk.services.s3.presigner.S3Presigner;
 
-/**
- * Tests the gateway over real sockets with the AWS SDK, against an in-memory backend.
- */
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/** Tests the gateway over real sockets with the AWS SDK, against an in-memory backend. */
 class S3GatewayIT {
     private static final Credential ROOT = Credential.root("CYXKEY", "cyx/secret+", "root", "root");
     private static final StaticCredentialsProvider CREDENTIALS =
@@ -143,9 +145,7 @@ class S3GatewayIT {
         }
     }
 
-    /**
- * The in-memory metadata serves a snapshot when stale reads are allowed.
- */
+    /** The in-memory metadata serves a snapshot when stale reads are allowed. */
     @Test
     void servesStaleReadsOnlyWhenClientOptsIn() {
         put("stale/a", bytes(20_000));
@@ -615,7 +615,8 @@ class S3GatewayIT {
     @Test
     void buckets() {
         s3.createBucket(b -> b.bucket("another"));
-        s3.createBucket(b -> b.bucket("another")); // recreating one's own bucket succeeds in us-east-1
+        s3.createBucket(
+                b -> b.bucket("another")); // recreating one's own bucket succeeds in us-east-1
         assertThat(s3.listBuckets().buckets()).extracting(x -> x.name()).contains("another");
         s3.putObject(b -> b.bucket("another").key("k"), RequestBody.fromString("x"));
         assertFails(409, "BucketNotEmpty", () -> s3.deleteBucket(b -> b.bucket("another")));

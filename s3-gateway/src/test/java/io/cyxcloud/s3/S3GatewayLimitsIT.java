@@ -9,21 +9,28 @@ import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.WrappedKey;
-import io.cyxcloud.ingest.BodySource;
 import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.StreamWriter;
-import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.ingest.seal.KeyChoice;
-import io.cyxcloud.s3.core.Addressing;
-import io.cyxcloud.s3.core.AmzDate;
-import io.cyxcloud.s3.core.CanonicalRequest;
-import io.cyxcloud.s3.core.Credential;
-import io.cyxcloud.s3.core.Headers;
-import io.cyxcloud.s3.core.Regions;
-import io.cyxcloud.s3.core.RequestHead;
-import io.cyxcloud.s3.core.SigningScope;
-import io.cyxcloud.s3.core.UriCodec;
-import io.cyxcloud.s3.core.acl.Ownership;
+import io.cyxcloud.ingest.api.BodySource;
+import io.cyxcloud.ingest.api.StreamWriter;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.KeyChoice;
+import io.cyxcloud.s3.acl.core.Ownership;
+import io.cyxcloud.s3.auth.core.AmzDate;
+import io.cyxcloud.s3.auth.core.CanonicalRequest;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.SigningScope;
+import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.protocol.core.Addressing;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.Regions;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.UriCodec;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -36,14 +43,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests requests that no SDK sends: raw, slow, too many and too large.
- */
+/** Tests requests that no SDK sends: raw, slow, too many and too large. */
 class S3GatewayLimitsIT {
     private static final Credential ROOT = Credential.root("KEY", "secret", "root", "root");
     private static final int IN_FLIGHT_MAX = 4;
@@ -53,9 +54,7 @@ class S3GatewayLimitsIT {
     private static S3Gateway gateway;
     private static final Gate GATE = new Gate();
 
-    /**
- * A data path that discards its input and can be blocked.
- */
+    /** A data path that discards its input and can be blocked. */
     private static final class Gate implements StreamWriter {
         private static final int CHUNK_BYTES = 1 << 20;
         volatile CountDownLatch open = new CountDownLatch(0);
@@ -174,9 +173,7 @@ class S3GatewayLimitsIT {
                 .formatted(method, target(method, host, path), host, headers);
     }
 
-    /**
- * Sends one signed request on a new connection and returns the response's headers and body.
- */
+    /** Sends one signed request on a new connection and returns the response's headers and body. */
     private static String send(String method, String host, String path, String headers, String body)
             throws IOException {
         try (Socket socket = connect()) {
@@ -189,9 +186,7 @@ class S3GatewayLimitsIT {
         return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
-    /**
- * Reads up to the end of the response headers.
- */
+    /** Reads up to the end of the response headers. */
     private static String readHead(Socket socket) throws IOException {
         InputStream in = socket.getInputStream();
         StringBuilder text = new StringBuilder();

@@ -1,15 +1,5 @@
 package io.cyxcloud.s3;
 
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import software.amazon.awssdk.core.SdkField;
 import software.amazon.awssdk.core.SdkPojo;
 import software.amazon.awssdk.core.protocol.MarshallLocation;
@@ -20,6 +10,17 @@ import software.amazon.awssdk.core.traits.XmlAttributeTrait;
 import software.amazon.awssdk.protocols.core.OperationInfo;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.S3Request;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** The S3 API as the AWS SDK on the class path describes it, read by reflection. */
 final class SdkModel {
@@ -44,8 +45,9 @@ final class SdkModel {
     private SdkModel() {}
 
     /**
- * Lists the operations of the asynchronous client, because the synchronous one lacks SelectObjectContent.
- */
+     * Lists the operations of the asynchronous client, because the synchronous one lacks
+     * SelectObjectContent.
+     */
     static List<SdkOperation> operations() {
         return Arrays.stream(S3AsyncClient.class.getMethods())
                 .map(Method::getParameterTypes)

@@ -1,12 +1,7 @@
 package io.cyxcloud.s3;
 
 import com.sun.net.httpserver.HttpServer;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
+
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jwk.RsaJsonWebKey;
@@ -16,9 +11,14 @@ import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.lang.JoseException;
 
-/**
- * A minimal OpenID Connect issuer, served over HTTP.
- */
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A minimal OpenID Connect issuer, served over HTTP. */
 public final class TokenIssuer implements AutoCloseable {
     private static final int KEY_BITS = 2_048;
 
@@ -71,30 +71,22 @@ public final class TokenIssuer implements AutoCloseable {
         return "http://127.0.0.1:" + http.getAddress().getPort();
     }
 
-    /**
- * Returns the provider name used in trust policies.
- */
+    /** Returns the provider name used in trust policies. */
     public String provider() {
         return url().substring("http://".length());
     }
 
-    /**
- * Returns how often the key set was fetched.
- */
+    /** Returns how often the key set was fetched. */
     public int fetchCount() {
         return fetches.get();
     }
 
-    /**
- * Replaces the issuer's only signing key.
- */
+    /** Replaces the issuer's only signing key. */
     public void rotateKey(String id) {
         key = generateKey(id);
     }
 
-    /**
- * Issues a signed token for an audience.
- */
+    /** Issues a signed token for an audience. */
     public String token(String subject, String audience, int validMinutes) {
         JwtClaims claims = new JwtClaims();
         claims.setIssuer(url());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.Entity;
+import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyStatusChanged;
@@ -13,26 +14,22 @@ import io.cyxcloud.events.identity.IdentityEvent.EntityChanged;
 import io.cyxcloud.events.identity.IdentityEvent.EntityDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.InlinePolicy;
-import io.cyxcloud.events.state.EntityRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.ingest.seal.SecretCipher;
-import io.cyxcloud.s3.core.AccessKeys;
-import io.cyxcloud.s3.core.Credential;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.SecretCipher;
+import io.cyxcloud.s3.auth.core.AccessKeys;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.identity.UserCredentials;
-import java.io.IOException;
-import java.net.URI;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Locale;
-import java.util.UUID;
+
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.retry.RetryMode;
@@ -44,9 +41,14 @@ import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.Owner;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/**
- * Tests two users and root over HTTP. The test creates the identity events itself.
- */
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+
+/** Tests two users and root over HTTP. The test creates the identity events itself. */
 class UsersIT {
     private static final Credential ROOT = Credential.root("ROOTKEY", "secret", "root-id", "root");
     private static final CommandId COMMAND = new CommandId(UUID.randomUUID());
@@ -241,9 +243,7 @@ class UsersIT {
                         3));
     }
 
-    /**
- * The name now belongs to another owner, while the gateway still caches the old one.
- */
+    /** The name now belongs to another owner, while the gateway still caches the old one. */
     @Test
     void reusedBucketNameBelongsToNewOwner() {
         credentials.setUsers(keys);
@@ -293,7 +293,10 @@ class UsersIT {
         Owner owner = Owner.builder().id("alice-id").displayName("ALICE").build();
         assertThat(alice.listBuckets().owner()).isEqualTo(owner);
         for (S3Client requester : new S3Client[] {alice, root}) {
-            assertThat(requester.listObjectsV2(b -> b.bucket("of-alice").fetchOwner(true)).contents())
+            assertThat(
+                            requester
+                                    .listObjectsV2(b -> b.bucket("of-alice").fetchOwner(true))
+                                    .contents())
                     .singleElement()
                     .satisfies(object -> assertThat(object.owner()).isEqualTo(owner));
             assertThat(requester.listObjects(b -> b.bucket("of-alice")).contents())

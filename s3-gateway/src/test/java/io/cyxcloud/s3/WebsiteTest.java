@@ -8,13 +8,18 @@ import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.s3.core.Addressing;
-import io.cyxcloud.s3.core.Headers;
-import io.cyxcloud.s3.core.Peer;
-import io.cyxcloud.s3.core.RequestHead;
-import io.cyxcloud.s3.handlers.Reply;
-import io.cyxcloud.s3.handlers.RequestContext;
-import io.cyxcloud.s3.handlers.S3Dispatcher;
+import io.cyxcloud.s3.dispatch.S3Dispatcher;
+import io.cyxcloud.s3.protocol.core.Addressing;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.Peer;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.request.Reply;
+import io.cyxcloud.s3.request.RequestContext;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -22,13 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests static website hosting.
- */
+/** Tests static website hosting. */
 class WebsiteTest {
     private static final BucketId BUCKET = new BucketId(new UUID(0, 1));
     private static final String PUBLIC_POLICY =
@@ -71,9 +71,7 @@ class WebsiteTest {
         put("moved", Map.of("x-amz-website-redirect-location", "/docs/"));
     }
 
-    /**
- * Returns a new dispatcher with empty caches.
- */
+    /** Returns a new dispatcher with empty caches. */
     private S3Dispatcher open() throws IOException {
         return new S3Dispatcher(
                 new Addressing(List.of("localhost"), List.of("web.localhost")),
@@ -104,9 +102,7 @@ class WebsiteTest {
         assertThat(send("PUT", "localhost", "/site/" + key, headers).status()).isEqualTo(200);
     }
 
-    /**
- * Returns a page's status, followed by its text or redirect location.
- */
+    /** Returns a page's status, followed by its text or redirect location. */
     private String visit(String path) throws IOException {
         Reply reply = send("GET", "site.web.localhost", path, Map.of());
         StringBuilder text = new StringBuilder(reply.status() + " ");

@@ -1,12 +1,15 @@
 package io.cyxcloud.events.access;
 
 /**
- * One access log entry: a request to a gateway and its outcome. Strings that do not apply are empty.
+ * One access log entry: a request to a gateway and its outcome. Strings that do not apply are
+ * empty.
+ *
  * @param requestId request id, as in the response header and the gateway's log
  * @param atMs time at which the request headers arrived, Unix ms
  * @param durationUs time until the last response byte was written, in microseconds
  * @param method HTTP method
- * @param operation S3 operation, such as put_object; empty if the request was rejected before it was routed
+ * @param operation S3 operation, such as put_object; empty if the request was rejected before it
+ *     was routed
  * @param bucket bucket name
  * @param key object key
  * @param target path and query as sent, without signatures, truncated to 1,024 characters

@@ -1,4 +1,4 @@
-/** What clients asked, as {@code cyx.access-log} has it. */
+/** Access log records, as published to {@code cyx.access-log}. */
 @NullMarked
 package io.cyxcloud.events.access;
 

@@ -4,24 +4,23 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
+
 import org.jspecify.annotations.Nullable;
 
-/**
- * Commands of {@code cyx.bucket-commands}. Times are Unix ms from the sender's clock.
- */
+/** Commands of {@code cyx.bucket-commands}. Times are Unix ms from the sender's clock. */
 public sealed interface BucketCommand {
     CommandId commandId();
 
-    /**
- * Returns the bucket name, which is the record key.
- */
+    /** Returns the bucket name, which is the record key. */
     String name();
 
     /**
- * Creates a bucket under an unused name.
- * @param objectLock whether the bucket is created with versioning and object lock enabled
- * @param ownerBucketsMax the command is rejected if the owner already has this many buckets; 0 for no limit. It is part of the command so that a replay does not depend on configuration
- */
+     * Creates a bucket under an unused name.
+     *
+     * @param objectLock whether the bucket is created with versioning and object lock enabled
+     * @param ownerBucketsMax the command is rejected if the owner already has this many buckets; 0
+     *     for no limit. It is part of the command so that a replay does not depend on configuration
+     */
     record CreateBucket(
             CommandId commandId,
             String name,
@@ -32,9 +31,7 @@ public sealed interface BucketCommand {
             boolean objectLock,
             long ownerBucketsMax)
             implements BucketCommand {
-        /**
- * Creates the command without a bucket limit.
- */
+        /** Creates the command without a bucket limit. */
         public CreateBucket(
                 CommandId commandId,
                 String name,
@@ -46,9 +43,7 @@ public sealed interface BucketCommand {
             this(commandId, name, bucket, owner, location, atMs, objectLock, 0);
         }
 
-        /**
- * Creates the command without object lock or a bucket limit.
- */
+        /** Creates the command without object lock or a bucket limit. */
         public CreateBucket(
                 CommandId commandId,
                 String name,
@@ -60,39 +55,38 @@ public sealed interface BucketCommand {
         }
     }
 
-    /**
- * A command that changes the settings of a bucket that the sender has looked up.
- */
+    /** A command that changes the settings of a bucket that the sender has looked up. */
     sealed interface ForExistingBucket extends BucketCommand {
         /**
- * Returns the id of the target bucket, so that the command cannot affect a bucket re-created under the same name. Older software sends null, which matches any bucket with that name.
- */
+         * Returns the id of the target bucket, so that the command cannot affect a bucket
+         * re-created under the same name. Older software sends null, which matches any bucket with
+         * that name.
+         */
         @Nullable BucketId bucket();
     }
 
-    /**
- * Starts a bucket deletion, or supersedes an earlier deletion attempt.
- */
+    /** Starts a bucket deletion, or supersedes an earlier deletion attempt. */
     record BeginBucketDeletion(CommandId commandId, String name, DeletionId deletion, long atMs)
             implements BucketCommand {}
 
     /**
- * Completes a bucket deletion after it has fenced every object partition and found all of them empty.
- */
+     * Completes a bucket deletion after it has fenced every object partition and found all of them
+     * empty.
+     */
     record FinishBucketDeletion(CommandId commandId, String name, DeletionId deletion, long atMs)
             implements BucketCommand {}
 
-    /**
- * Cancels a bucket deletion because a partition is not empty or the attempt was abandoned.
- */
+    /** Cancels a bucket deletion because a partition is not empty or the attempt was abandoned. */
     record CancelBucketDeletion(CommandId commandId, String name, DeletionId deletion, long atMs)
             implements BucketCommand {}
 
     /**
- * Sets or removes a bucket configuration document.
- * @param document the new document; null to remove it
- * @param expectedLastCommand the command is rejected unless this was the last command to change the bucket; null for no condition
- */
+     * Sets or removes a bucket configuration document.
+     *
+     * @param document the new document; null to remove it
+     * @param expectedLastCommand the command is rejected unless this was the last command to change
+     *     the bucket; null for no condition
+     */
     record ConfigureBucket(
             CommandId commandId,
             String name,
@@ -102,9 +96,7 @@ public sealed interface BucketCommand {
             @Nullable BucketId bucket,
             @Nullable CommandId expectedLastCommand)
             implements ForExistingBucket {
-        /**
- * Creates an unconditional command.
- */
+        /** Creates an unconditional command. */
         public ConfigureBucket(
                 CommandId commandId,
                 String name,
@@ -117,8 +109,9 @@ public sealed interface BucketCommand {
     }
 
     /**
- * Enables or suspends versioning. The change is in effect once every object partition has applied it.
- */
+     * Enables or suspends versioning. The change is in effect once every object partition has
+     * applied it.
+     */
     record SetBucketVersioning(
             CommandId commandId,
             String name,
@@ -127,9 +120,7 @@ public sealed interface BucketCommand {
             @Nullable BucketId bucket)
             implements ForExistingBucket {}
 
-    /**
- * Permanently enables object lock and sets the default retention. Requires versioning.
- */
+    /** Permanently enables object lock and sets the default retention. Requires versioning. */
     record SetObjectLock(
             CommandId commandId,
             String name,
@@ -138,9 +129,7 @@ public sealed interface BucketCommand {
             @Nullable BucketId bucket)
             implements ForExistingBucket {}
 
-    /**
- * Confirms that every object partition has applied this revision of the bucket rules.
- */
+    /** Confirms that every object partition has applied this revision of the bucket rules. */
     record ConfirmBucketRules(
             CommandId commandId, String name, BucketId bucket, long revision, long atMs)
             implements BucketCommand {}

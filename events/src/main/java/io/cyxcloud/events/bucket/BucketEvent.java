@@ -4,6 +4,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
+
 import org.jspecify.annotations.Nullable;
 
 /** Events of {@code cyx.bucket-events}. */
@@ -33,9 +34,10 @@ public sealed interface BucketEvent {
             implements BucketEvent {}
 
     /**
- * A bucket configuration document was set or removed.
- * @param document the new document; null if it was removed
- */
+     * A bucket configuration document was set or removed.
+     *
+     * @param document the new document; null if it was removed
+     */
     record BucketConfigured(
             CommandId commandId,
             String name,
@@ -49,9 +51,7 @@ public sealed interface BucketEvent {
             CommandId commandId, String name, BucketId bucket, BucketRules rules, long atMs)
             implements BucketEvent {}
 
-    /**
- * Every object partition has applied this revision of the bucket rules.
- */
+    /** Every object partition has applied this revision of the bucket rules. */
     record BucketRulesAnnounced(
             CommandId commandId, String name, BucketId bucket, long revision, long atMs)
             implements BucketEvent {}

@@ -4,18 +4,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The versioning and object lock settings of a bucket, which the object decider needs.
+ *
  * @param revision change counter, starting at 1; 0 if the rules were never changed
  * @param objectLock whether versions may have a retention or a legal hold; cannot be disabled again
- * @param defaultRetention retention for new versions whose writer specifies none; null for no default
+ * @param defaultRetention retention for new versions whose writer specifies none; null for no
+ *     default
  */
 public record BucketRules(
         long revision,
         BucketVersioning versioning,
         boolean objectLock,
         @Nullable DefaultRetention defaultRetention) {
-    /**
- * The rules of a newly created bucket.
- */
+    /** The rules of a newly created bucket. */
     public static final BucketRules NONE =
             new BucketRules(0, BucketVersioning.UNVERSIONED, false, null);
 
@@ -28,9 +28,7 @@ public record BucketRules(
         }
     }
 
-    /**
- * Returns whether versioning is or was enabled, so that a key may have several versions.
- */
+    /** Returns whether versioning is or was enabled, so that a key may have several versions. */
     public boolean isVersioned() {
         return versioning != BucketVersioning.UNVERSIONED;
     }

@@ -1,7 +1,9 @@
 package io.cyxcloud.events.bucket;
 
 /**
- * The kinds of bucket configuration document. Documents are stored as submitted, except those that object partitions apply: {@link Lifecycle} and {@link io.cyxcloud.events.notification.BucketNotifications} are stored in the log's format.
+ * The kinds of bucket configuration document. Documents are stored as submitted, except those that
+ * object partitions apply: {@link Lifecycle} and {@link
+ * io.cyxcloud.events.notification.BucketNotifications} are stored in the log's format.
  */
 public enum BucketSetting {
     TAGGING,
@@ -18,14 +20,10 @@ public enum BucketSetting {
     REPLICATION,
     ACCELERATE,
     REQUEST_PAYMENT,
-    /**
- * A {@link io.cyxcloud.events.value.Quota} set by an operator. Not an S3 setting.
- */
+    /** A {@link io.cyxcloud.events.value.Quota} set by an operator. Not an S3 setting. */
     QUOTA,
     INVENTORY;
 
-    /**
- * Maximum document size. S3's largest document, a lifecycle with 1,000 rules, fits.
- */
+    /** Maximum document size. S3's largest document, a lifecycle with 1,000 rules, fits. */
     public static final int DOCUMENT_BYTES_MAX = 256 << 10;
 }

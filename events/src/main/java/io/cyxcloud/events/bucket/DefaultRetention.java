@@ -1,12 +1,14 @@
 package io.cyxcloud.events.bucket;
 
-import io.cyxcloud.events.object.LockMode;
-import io.cyxcloud.events.object.Retention;
+import io.cyxcloud.events.value.LockMode;
+import io.cyxcloud.events.value.Retention;
+
 import java.time.Instant;
 import java.time.ZoneOffset;
 
 /**
- * The retention of new versions whose writer specifies none. Exactly one of {@code days} and {@code years} is nonzero. Years are calendar years in UTC.
+ * The retention of new versions whose writer specifies none. Exactly one of {@code days} and {@code
+ * years} is nonzero. Years are calendar years in UTC.
  */
 public record DefaultRetention(LockMode mode, int days, int years) {
     /** S3's limits. */
@@ -16,16 +18,16 @@ public record DefaultRetention(LockMode mode, int days, int years) {
 
     public DefaultRetention {
         if (days < 0 || days > DAYS_MAX || years < 0 || years > YEARS_MAX) {
-            throw new IllegalArgumentException("default retention out of range: " + days + " days, " + years + " years");
+            throw new IllegalArgumentException(
+                    "default retention out of range: " + days + " days, " + years + " years");
         }
         if ((days == 0) == (years == 0)) {
-            throw new IllegalArgumentException("a default retention must specify either days or years");
+            throw new IllegalArgumentException(
+                    "a default retention must specify either days or years");
         }
     }
 
-    /**
- * Returns the retention of a version written at the given time, Unix ms.
- */
+    /** Returns the retention of a version written at the given time, Unix ms. */
     public Retention startingAt(long atMs) {
         return new Retention(
                 mode,

@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The lifecycle configuration of a bucket. It includes the length of a day so that a replay does not depend on configuration.
+ * The lifecycle configuration of a bucket. It includes the length of a day so that a replay does
+ * not depend on configuration.
+ *
  * @param rules the rules, in the order submitted
  * @param transitionMinimum only echoed to clients; transitions are not supported
  * @param dayMs length of a lifecycle day in ms; 86,400,000 except in tests
@@ -16,9 +18,7 @@ public record Lifecycle(
     /** S3's limit. */
     public static final int RULES_MAX = 1_000;
 
-    /**
- * The configuration of a bucket without lifecycle rules.
- */
+    /** The configuration of a bucket without lifecycle rules. */
     public static final Lifecycle NONE =
             new Lifecycle(List.of(), TransitionMinimum.ALL_STORAGE_CLASSES_128K, DAY_MS);
 
@@ -30,15 +30,14 @@ public record Lifecycle(
     }
 
     /**
- * Returns when an action is due: {@code days} after {@code sinceMs}, rounded up to the next midnight UTC. Shortened test days are not rounded.
- */
+     * Returns when an action is due: {@code days} after {@code sinceMs}, rounded up to the next
+     * midnight UTC. Shortened test days are not rounded.
+     */
     public long dueMs(long sinceMs, int days) {
         return dayMs == DAY_MS ? midnightMs(sinceMs, days) : sinceMs + days * dayMs;
     }
 
-    /**
- * Returns the first midnight UTC after {@code days} calendar days have passed.
- */
+    /** Returns the first midnight UTC after {@code days} calendar days have passed. */
     public static long midnightMs(long sinceMs, int days) {
         return (Math.floorDiv(sinceMs, DAY_MS) + days + 1) * DAY_MS;
     }

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A lifecycle rule: when the objects and uploads that match a filter expire.
+ *
  * @param id rule id, unique within the bucket
  * @param enabled whether the rule is in effect
  * @param legacyPrefix whether the rule uses S3's legacy form, with a prefix instead of a filter
@@ -26,30 +27,27 @@ public record LifecycleRule(
 
     public static final int NEWER_NONCURRENT_MAX = 100;
 
-    /**
- * Specifies when current versions expire.
- */
+    /** Specifies when current versions expire. */
     public sealed interface Expiration {}
 
-    /**
- * Current versions expire a number of days after they were written.
- */
+    /** Current versions expire a number of days after they were written. */
     public record AfterDays(int days) implements Expiration {}
 
-    /**
- * Current versions expire from a given date, which is a midnight UTC.
- */
+    /** Current versions expire from a given date, which is a midnight UTC. */
     public record OnDate(long fromMs) implements Expiration {}
 
     /**
- * Objects never expire, but a delete marker is removed once it is the only version of its key. The other two kinds of expiration also remove such markers.
- * @param removed false if the rule explicitly keeps the markers
- */
+     * Objects never expire, but a delete marker is removed once it is the only version of its key.
+     * The other two kinds of expiration also remove such markers.
+     *
+     * @param removed false if the rule explicitly keeps the markers
+     */
     public record ExpiredDeleteMarkers(boolean removed) implements Expiration {}
 
     public LifecycleRule {
         if (noncurrentDays < 0 || newerNoncurrent < 0 || abortDays < 0) {
-            throw new IllegalArgumentException("lifecycle rule days and counts must not be negative");
+            throw new IllegalArgumentException(
+                    "lifecycle rule days and counts must not be negative");
         }
     }
 }

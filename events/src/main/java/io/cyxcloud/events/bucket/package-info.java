@@ -1,4 +1,4 @@
-/** Commands and events of buckets, and the commands that seal a bucket's objects. */
+/** Bucket commands and events, and the bucket rules that object partitions enforce. */
 @NullMarked
 package io.cyxcloud.events.bucket;
 

@@ -1,8 +1,11 @@
 package io.cyxcloud.events.checksum;
 
 /**
- * Combines S3's CRCs using polynomial arithmetic over GF(2). The CRC of two concatenated messages follows from their CRCs and the length of the second. Appending n bytes multiplies the previous CRC by x^(8n) modulo the CRC polynomial. The initial and final XOR with all ones, which all three algorithms use, cancel out.
- * 
+ * Combines S3's CRCs using polynomial arithmetic over GF(2). The CRC of two concatenated messages
+ * follows from their CRCs and the length of the second. Appending n bytes multiplies the previous
+ * CRC by x^(8n) modulo the CRC polynomial. The initial and final XOR with all ones, which all three
+ * algorithms use, cancel out.
+ *
  * <p>Values are bit-reflected, as usual: the coefficient of x^0 is the highest bit.
  */
 public enum Crc {
@@ -23,9 +26,10 @@ public enum Crc {
     }
 
     /**
- * Returns the CRC of the concatenation of two messages, in time logarithmic in the length.
- * @param secondLengthBytes length of the second message
- */
+     * Returns the CRC of the concatenation of two messages, in time logarithmic in the length.
+     *
+     * @param secondLengthBytes length of the second message
+     */
     public long combine(long first, long second, long secondLengthBytes) {
         if (secondLengthBytes < 0) {
             throw new IllegalArgumentException("negative length: " + secondLengthBytes + " bytes");
@@ -33,9 +37,7 @@ public enum Crc {
         return multiply(first, shift(secondLengthBytes)) ^ second;
     }
 
-    /**
- * Computes x^(8n) modulo the polynomial by repeated squaring.
- */
+    /** Computes x^(8n) modulo the polynomial by repeated squaring. */
     private long shift(long lengthBytes) {
         long power = 1L << (bits - 1 - Byte.SIZE); // x^8
         long product = 1L << (bits - 1); // 1
@@ -48,9 +50,7 @@ public enum Crc {
         return product;
     }
 
-    /**
- * Multiplies two polynomials modulo the CRC polynomial.
- */
+    /** Multiplies two polynomials modulo the CRC polynomial. */
     private long multiply(long a, long b) {
         long product = 0;
         long shifted = b;

@@ -3,6 +3,7 @@ package io.cyxcloud.events.checksum;
 import io.cyxcloud.events.object.UploadChecksum;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.value.Bytes;
+
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -14,16 +15,15 @@ import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
-/**
- * Computes the checksum of a multipart object from its part checksums, following S3's rules.
- */
+/** Computes the checksum of a multipart object from its part checksums, following S3's rules. */
 public final class PartsChecksum {
     private PartsChecksum() {}
 
     /**
- * Returns the object checksum in Base64. A composite checksum ends in "-" and the part count.
- * @return empty if a part has no checksum of the upload's algorithm
- */
+     * Returns the object checksum in Base64. A composite checksum ends in "-" and the part count.
+     *
+     * @return empty if a part has no checksum of the upload's algorithm
+     */
     public static Optional<String> of(UploadChecksum rule, List<UploadPart> parts) {
         List<byte[]> values = values(rule, parts);
         if (values.isEmpty()) {
@@ -38,8 +38,9 @@ public final class PartsChecksum {
     }
 
     /**
- * Concatenates the part checksums. The result is empty if a part has no checksum of the upload's algorithm.
- */
+     * Concatenates the part checksums. The result is empty if a part has no checksum of the
+     * upload's algorithm.
+     */
     public static Bytes concatenate(UploadChecksum rule, List<UploadPart> parts) {
         List<byte[]> values = values(rule, parts);
         ByteBuffer all = ByteBuffer.allocate(values.stream().mapToInt(v -> v.length).sum());
@@ -73,7 +74,9 @@ public final class PartsChecksum {
             case "CRC32C" -> summed(new CRC32C(), values);
             case "SHA1" -> digested("SHA-1", values);
             case "SHA256" -> digested("SHA-256", values);
-            default -> throw new IllegalArgumentException("no composite checksum for algorithm " + algorithm);
+            default ->
+                    throw new IllegalArgumentException(
+                            "no composite checksum for algorithm " + algorithm);
         };
     }
 

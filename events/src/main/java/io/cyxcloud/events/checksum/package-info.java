@@ -1,4 +1,4 @@
-/** How the checksums of parts make the checksum of an object. Pure. */
+/** Combines the checksums of parts into the checksum of an object. Pure. */
 @NullMarked
 package io.cyxcloud.events.checksum;
 

@@ -1,31 +1,33 @@
 package io.cyxcloud.events.chunk;
 
 import io.cyxcloud.events.value.ChunkId;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /**
- * Events of {@code cyx.chunk-events}: changes in chunk health, derived from placements and acknowledgements.
+ * Events of {@code cyx.chunk-events}: changes in chunk health, derived from placements and
+ * acknowledgements.
  */
 public sealed interface ChunkEvent {
     ChunkId chunk();
 
-    /**
- * The chunk reached its write quorum for the first time.
- */
+    /** The chunk reached its write quorum for the first time. */
     record QuorumSatisfied(ChunkId chunk, int storedCount) implements ChunkEvent {}
 
-    /**
- * All shards of the chunk are acknowledged by nodes that have not failed.
- */
+    /** All shards of the chunk are acknowledged by nodes that have not failed. */
     record ChunkComplete(ChunkId chunk) implements ChunkEvent {}
 
     /**
- * The chunk is missing shards: they were lost, their nodes failed, or they were not acknowledged in time. Emitted again whenever the numbers change.
- * @param missing indexes of the missing shards; empty if those are back and the rest were never acknowledged
- * @param availableCount number of available shards
- * @param layout the chunk layout that repair needs; null in records from older software
- */
+     * The chunk is missing shards: they were lost, their nodes failed, or they were not
+     * acknowledged in time. Emitted again whenever the numbers change.
+     *
+     * @param missing indexes of the missing shards; empty if those are back and the rest were never
+     *     acknowledged
+     * @param availableCount number of available shards
+     * @param layout the chunk layout that repair needs; null in records from older software
+     */
     record ChunkDegraded(
             ChunkId chunk, List<Integer> missing, int availableCount, @Nullable ChunkLayout layout)
             implements ChunkEvent {
@@ -33,27 +35,27 @@ public sealed interface ChunkEvent {
             missing = List.copyOf(missing);
         }
 
-        /**
- * Creates the event without a layout.
- */
+        /** Creates the event without a layout. */
         public ChunkDegraded(ChunkId chunk, List<Integer> missing, int availableCount) {
             this(chunk, missing, availableCount, null);
         }
 
-        /**
- * Returns a copy without the layout, for consumers that need only the counts.
- */
+        /** Returns a copy without the layout, for consumers that need only the counts. */
         public ChunkDegraded withoutLayout() {
             return new ChunkDegraded(chunk, missing, availableCount);
         }
     }
 
     /**
- * Some available shards must be copied elsewhere, because they exist only on draining nodes or on the source node of a move. Emitted whenever the set changes, including to empty. It is repeated after each ChunkComplete and ChunkDegraded, which otherwise reset the set to empty.
- * @param draining indexes of the shards to copy, ascending
- * @param availableCount number of available shards, including those to copy
- */
-    record ShardsDraining(ChunkId chunk, List<Integer> draining, int availableCount, ChunkLayout layout)
+     * Some available shards must be copied elsewhere, because they exist only on draining nodes or
+     * on the source node of a move. Emitted whenever the set changes, including to empty. It is
+     * repeated after each ChunkComplete and ChunkDegraded, which otherwise reset the set to empty.
+     *
+     * @param draining indexes of the shards to copy, ascending
+     * @param availableCount number of available shards, including those to copy
+     */
+    record ShardsDraining(
+            ChunkId chunk, List<Integer> draining, int availableCount, ChunkLayout layout)
             implements ChunkEvent {
         public ShardsDraining {
             draining = List.copyOf(draining);
@@ -61,18 +63,20 @@ public sealed interface ChunkEvent {
     }
 
     /**
- * The available shards are not enough to decode the chunk. Accompanies each ChunkDegraded for which this is true.
- */
+     * The available shards are not enough to decode the chunk. Accompanies each ChunkDegraded for
+     * which this is true.
+     */
     record ChunkLost(ChunkId chunk, int availableCount) implements ChunkEvent {}
 
     /**
- * Alarm: the object is committed, but the log does not show a write quorum for this chunk within the time allowed.
- * @param storedCount highest number of shards acknowledged at one time; 0 if there is no placement
- */
+     * Alarm: the object is committed, but the log does not show a write quorum for this chunk
+     * within the time allowed.
+     *
+     * @param storedCount highest number of shards acknowledged at one time; 0 if there is no
+     *     placement
+     */
     record QuorumMissing(ChunkId chunk, int storedCount) implements ChunkEvent {}
 
-    /**
- * The chunk is permanently unreferenced, and its shards are being deleted.
- */
+    /** The chunk is permanently unreferenced, and its shards are being deleted. */
     record ChunkReleased(ChunkId chunk) implements ChunkEvent {}
 }

@@ -1,12 +1,13 @@
 package io.cyxcloud.events.chunk;
 
-import io.cyxcloud.events.state.ShardHolder;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
+
 import java.util.List;
 
 /**
  * The coding scheme and shard holders of a chunk, which repair needs to rebuild or move shards.
+ *
  * @param storageClass name of the storage class, which determines the placement rules
  * @param shardSizeBytes size of each shard in bytes
  * @param holders state of each shard on each node, sorted by shard index and then by node
@@ -23,9 +24,7 @@ public record ChunkLayout(
         datacenters = List.copyOf(datacenters);
     }
 
-    /**
- * Creates the layout of a chunk without a datacenter restriction.
- */
+    /** Creates the layout of a chunk without a datacenter restriction. */
     public ChunkLayout(
             String storageClass,
             RedundancyScheme scheme,
@@ -34,9 +33,7 @@ public record ChunkLayout(
         this(storageClass, scheme, shardSizeBytes, holders, List.of());
     }
 
-    /**
- * Returns the placement rules that apply to the chunk.
- */
+    /** Returns the placement rules that apply to the chunk. */
     public StorageClass placementRules() {
         return StorageClass.of(storageClass, scheme, datacenters);
     }

@@ -3,52 +3,49 @@ package io.cyxcloud.events.chunk;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.StreamId;
+
 import java.util.List;
 
 /**
- * Events of {@code cyx.stream-events}, which object partitions and membership send to chunk partitions. Times are Unix ms. Those from an object partition are its log time and never decrease.
+ * Events of {@code cyx.stream-events}, which object partitions and membership send to chunk
+ * partitions. Times are Unix ms. Those from an object partition are its log time and never
+ * decrease.
  */
 public sealed interface StreamEvent {
-    /**
- * An event about a single stream.
- */
+    /** An event about a single stream. */
     sealed interface ForStream extends StreamEvent {
         StreamId stream();
 
-        /**
- * Returns the object partition that emitted the event.
- */
+        /** Returns the object partition that emitted the event. */
         int partition();
 
-        /**
- * Returns the offset of the object command that caused the event.
- */
+        /** Returns the offset of the object command that caused the event. */
         long offset();
 
-        /**
- * Returns the log time of that command, Unix ms.
- */
+        /** Returns the log time of that command, Unix ms. */
         long atMs();
     }
 
     /**
- * A committed object or part references the stream.
- * @param chunkCount number of chunks in the stream
- */
+     * A committed object or part references the stream.
+     *
+     * @param chunkCount number of chunks in the stream
+     */
     record StreamReferenced(
             StreamId stream, OwnerId owner, int chunkCount, int partition, long offset, long atMs)
             implements ForStream {}
 
     /**
- * An owner released its reference to the stream, after an overwrite, a delete, an abort or a part replacement.
- * @param erased whether the data was erased, so that the shards are deleted immediately instead of after the history window
- */
+     * An owner released its reference to the stream, after an overwrite, a delete, an abort or a
+     * part replacement.
+     *
+     * @param erased whether the data was erased, so that the shards are deleted immediately instead
+     *     of after the history window
+     */
     record StreamReleased(
             StreamId stream, OwnerId owner, int partition, long offset, long atMs, boolean erased)
             implements ForStream {
-        /**
- * Creates a release that leaves the stream readable by point-in-time reads.
- */
+        /** Creates a release that leaves the stream readable by point-in-time reads. */
         public StreamReleased(
                 StreamId stream, OwnerId owner, int partition, long offset, long atMs) {
             this(stream, owner, partition, offset, atMs, false);
@@ -56,14 +53,19 @@ public sealed interface StreamEvent {
     }
 
     /**
- * The watermark of an object partition, broadcast to every chunk partition. All commands with a log time before the watermark are folded, and their references precede this record.
- * @param partition the object partition that emitted the watermark
- * @param partitionCount number of object partitions
- * @param watermarkMs the watermark, Unix ms; commands folded later have this time or a later one
- * @param offset offset of the last command that the checksum covers; -1 if there is no checksum
- * @param checksum sum of the hashes of all references and releases that the commands up to {@code offset} imply for the receiving chunk partition
- */
-    record ObjectWatermark(int partition, int partitionCount, long watermarkMs, long offset, long checksum)
+     * The watermark of an object partition, broadcast to every chunk partition. All commands with a
+     * log time before the watermark are folded, and their references precede this record.
+     *
+     * @param partition the object partition that emitted the watermark
+     * @param partitionCount number of object partitions
+     * @param watermarkMs the watermark, Unix ms; commands folded later have this time or a later
+     *     one
+     * @param offset offset of the last command that the checksum covers; -1 if there is no checksum
+     * @param checksum sum of the hashes of all references and releases that the commands up to
+     *     {@code offset} imply for the receiving chunk partition
+     */
+    record ObjectWatermark(
+            int partition, int partitionCount, long watermarkMs, long offset, long checksum)
             implements StreamEvent {
         public static final long NO_CHECKSUM = -1;
 
@@ -75,22 +77,32 @@ public sealed interface StreamEvent {
         public ObjectWatermark {
             if (partition < 0 || partition >= partitionCount) {
                 throw new IllegalArgumentException(
-                        "partition " + partition + " is out of range for " + partitionCount + " partitions");
+                        "partition "
+                                + partition
+                                + " is out of range for "
+                                + partitionCount
+                                + " partitions");
             }
         }
     }
 
     /**
- * An object partition discarded history. Streams that it released before the command at {@code offset}, and no later than {@code beforeMs}, can no longer be read or restored. Broadcast to every chunk partition.
- */
+     * An object partition discarded history. Streams that it released before the command at {@code
+     * offset}, and no later than {@code beforeMs}, can no longer be read or restored. Broadcast to
+     * every chunk partition.
+     */
     record HistoryTrimmed(int partition, long offset, long beforeMs) implements StreamEvent {}
 
     /**
- * The complete set of nodes whose shards are currently unavailable or draining. Each record replaces the previous one. Broadcast to every chunk partition on each change, and periodically.
- * @param epoch cluster map epoch of this snapshot; the record is ignored unless the epoch is newer
- * @param nodes failed and offline nodes, sorted
- * @param draining draining nodes, sorted; a failed draining node is in both lists
- */
+     * The complete set of nodes whose shards are currently unavailable or draining. Each record
+     * replaces the previous one. Broadcast to every chunk partition on each change, and
+     * periodically.
+     *
+     * @param epoch cluster map epoch of this snapshot; the record is ignored unless the epoch is
+     *     newer
+     * @param nodes failed and offline nodes, sorted
+     * @param draining draining nodes, sorted; a failed draining node is in both lists
+     */
     record NodesDown(long epoch, List<NodeId> nodes, long atMs, List<NodeId> draining)
             implements StreamEvent {
         public NodesDown {
@@ -98,9 +110,7 @@ public sealed interface StreamEvent {
             draining = List.copyOf(draining);
         }
 
-        /**
- * Creates the event without draining nodes.
- */
+        /** Creates the event without draining nodes. */
         public NodesDown(long epoch, List<NodeId> nodes, long atMs) {
             this(epoch, nodes, atMs, List.of());
         }

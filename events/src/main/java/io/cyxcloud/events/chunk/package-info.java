@@ -1,4 +1,4 @@
-/** Events of chunks and their shards: placed, stored, missing, corrupt, complete. */
+/** Events about streams, chunks and shards: placement, acknowledgement, loss and deletion. */
 @NullMarked
 package io.cyxcloud.events.chunk;
 

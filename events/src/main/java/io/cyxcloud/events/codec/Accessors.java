@@ -7,15 +7,11 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 
-/**
- * Looks up method handles for records and generated Avro classes.
- */
+/** Looks up method handles for records and generated Avro classes. */
 final class Accessors {
     private Accessors() {}
 
-    /**
- * Returns a handle of type {@code (Object) Object} that reads a record component.
- */
+    /** Returns a handle of type {@code (Object) Object} that reads a record component. */
     static MethodHandle accessor(RecordComponent component) {
         try {
             Method accessor = component.getAccessor();
@@ -28,9 +24,7 @@ final class Accessors {
         }
     }
 
-    /**
- * Returns a handle for a method of a class in this package.
- */
+    /** Returns a handle for a method of a class in this package. */
     static MethodHandle method(Class<?> type, String name, Class<?>... parameters) {
         try {
             return MethodHandles.lookup().unreflect(type.getDeclaredMethod(name, parameters));

@@ -1,13 +1,5 @@
 package io.cyxcloud.events.codec;
 
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.IndexedRecord;
 import org.apache.avro.io.BinaryDecoder;
@@ -18,18 +10,31 @@ import org.apache.avro.specific.SpecificData;
 import org.apache.avro.specific.SpecificDatumReader;
 import org.apache.avro.specific.SpecificRecordBase;
 
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
 /**
- * Encodes and decodes one record class, or one sealed interface of records. The format is that of Apicurio's Kafka serde: a zero byte, the schema id as 4 bytes big-endian, and the Avro binary.
- * 
- * <p>Used for state store rows and query bodies; topics use {@link EventSerde}. Data in the current schema is decoded directly into Java records. Other versions go through Avro's schema resolution. Thread-safe.
+ * Encodes and decodes one record class, or one sealed interface of records. The format is that of
+ * Apicurio's Kafka serde: a zero byte, the schema id as 4 bytes big-endian, and the Avro binary.
+ *
+ * <p>Used for state store rows and query bodies; topics use {@link EventSerde}. Data in the current
+ * schema is decoded directly into Java records. Other versions go through Avro's schema resolution.
+ * Thread-safe.
  */
 public final class AvroCodec<T> {
     static final byte MAGIC = 0;
     static final int HEADER_BYTES = 5;
 
     /**
- * Caches the schema, id and mapping of a class. The id is a fingerprint, which is slow to compute.
- */
+     * Caches the schema, id and mapping of a class. The id is a fingerprint, which is slow to
+     * compute.
+     */
     private record WriterSchema(Schema schema, int id, RecordMapping mapping) {}
 
     private final Class<T> type;
@@ -41,9 +46,10 @@ public final class AvroCodec<T> {
             new ConcurrentHashMap<>();
 
     /**
- * Creates a codec.
- * @param avroPackage package of the generated classes
- */
+     * Creates a codec.
+     *
+     * @param avroPackage package of the generated classes
+     */
     public AvroCodec(Class<T> type, String avroPackage, SchemaBundle bundle) {
         this.type = type;
         this.bundle = bundle;
@@ -51,18 +57,19 @@ public final class AvroCodec<T> {
         addRecords(type, avroPackage);
     }
 
-    /**
- * Creates a codec for a type of the event log.
- */
+    /** Creates a codec for a type of the event log. */
     public static <T> AvroCodec<T> forEvents(Class<T> type) {
         return new AvroCodec<>(type, "io.cyxcloud.events.avro", SchemaBundle.events());
     }
 
     /**
- * Creates a codec for state and for the records that are folded into it. It throws {@link UnknownSchemaException} for records from newer software even if a registry has their schema, because the state would lose the unknown fields.
- */
+     * Creates a codec for state and for the records that are folded into it. It throws {@link
+     * UnknownSchemaException} for records from newer software even if a registry has their schema,
+     * because the state would lose the unknown fields.
+     */
     public static <T> AvroCodec<T> strict(Class<T> type) {
-        return new AvroCodec<>(type, "io.cyxcloud.events.avro", SchemaBundle.events().bundledOnly());
+        return new AvroCodec<>(
+                type, "io.cyxcloud.events.avro", SchemaBundle.events().bundledOnly());
     }
 
     public byte[] encode(T value) {
@@ -84,9 +91,10 @@ public final class AvroCodec<T> {
     }
 
     /**
- * Decodes the output of {@link #encode} or of the Kafka serde.
- * @throws UnreadableRecordException if the bytes are not a record of this type
- */
+     * Decodes the output of {@link #encode} or of the Kafka serde.
+     *
+     * @throws UnreadableRecordException if the bytes are not a record of this type
+     */
     public T decode(byte[] bytes) {
         return decode(bytes, false);
     }
@@ -144,9 +152,7 @@ public final class AvroCodec<T> {
                 .binaryDecoder(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES, null);
     }
 
-    /**
- * Returns the current schema. The type must be a single record class.
- */
+    /** Returns the current schema. The type must be a single record class. */
     Schema schema() {
         Schema schema = currentByName.get(type.getSimpleName());
         if (schema == null) {
@@ -211,9 +217,7 @@ public final class AvroCodec<T> {
         }
     }
 
-    /**
- * A growable buffer. Unlike {@code ByteArrayOutputStream}, it does not lock on every write.
- */
+    /** A growable buffer. Unlike {@code ByteArrayOutputStream}, it does not lock on every write. */
     private static final class Output extends OutputStream {
         private static final int INITIAL_CAPACITY_BYTES = 256;
 
@@ -239,7 +243,10 @@ public final class AvroCodec<T> {
 
         private void ensureCapacity(int additionalBytes) {
             if (bytes.length - size < additionalBytes) {
-                bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, Math.addExact(size, additionalBytes)));
+                bytes =
+                        Arrays.copyOf(
+                                bytes,
+                                Math.max(2 * bytes.length, Math.addExact(size, additionalBytes)));
             }
         }
     }

@@ -1,11 +1,5 @@
 package io.cyxcloud.events.codec;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.util.function.Consumer;
 import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.Schema;
 import org.apache.avro.file.CodecFactory;
@@ -15,8 +9,16 @@ import org.apache.avro.specific.SpecificDatumReader;
 import org.apache.avro.specific.SpecificDatumWriter;
 import org.apache.avro.specific.SpecificRecordBase;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
 /**
- * Builds an in-memory Avro container file of one record class, compressed with Zstandard. The file embeds its schema, so any Avro library can read it. Not thread-safe.
+ * Builds an in-memory Avro container file of one record class, compressed with Zstandard. The file
+ * embeds its schema, so any Avro library can read it. Not thread-safe.
  */
 public final class ContainerFile<T extends Record> implements AutoCloseable {
     private static final int ZSTD_LEVEL = 3;
@@ -26,9 +28,7 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final DataFileWriter<SpecificRecordBase> writer;
 
-    /**
- * Starts an empty file.
- */
+    /** Starts an empty file. */
     public ContainerFile(AvroCodec<T> codec) {
         this.codec = codec;
         Schema schema = codec.schema();
@@ -56,9 +56,7 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
         }
     }
 
-    /**
- * Closes the file and returns its bytes.
- */
+    /** Closes the file and returns its bytes. */
     public byte[] finish() {
         close();
         return out.toByteArray();
@@ -74,9 +72,10 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
     }
 
     /**
- * Passes each record of a file to the sink, in order. Accepts any version of the schema.
- * @throws UnreadableRecordException if the bytes are not a container file of this type
- */
+     * Passes each record of a file to the sink, in order. Accepts any version of the schema.
+     *
+     * @throws UnreadableRecordException if the bytes are not a container file of this type
+     */
     public static <T extends Record> void read(byte[] file, AvroCodec<T> codec, Consumer<T> sink) {
         SpecificDatumReader<SpecificRecordBase> datums = new SpecificDatumReader<>();
         datums.setExpected(codec.schema());
@@ -87,7 +86,8 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
             }
         } catch (IOException | AvroRuntimeException e) {
             throw new UnreadableRecordException(
-                    "not a container file of " + codec.schema().getName() + ": " + e.getMessage(), e);
+                    "not a container file of " + codec.schema().getName() + ": " + e.getMessage(),
+                    e);
         }
     }
 }

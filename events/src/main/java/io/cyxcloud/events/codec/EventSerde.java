@@ -3,7 +3,7 @@ package io.cyxcloud.events.codec;
 import io.apicurio.registry.serde.avro.AvroKafkaDeserializer;
 import io.apicurio.registry.serde.avro.AvroKafkaSerializer;
 import io.apicurio.registry.serde.avro.AvroSerdeConfig;
-import java.util.Map;
+
 import org.apache.avro.specific.SpecificRecordBase;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
@@ -11,8 +11,11 @@ import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
+import java.util.Map;
+
 /**
- * Kafka serde for one sealed type of commands or events. Wraps Apicurio's Avro serde and resolves ids from the bundled schemas. Each serializer and deserializer belongs to a single Kafka client.
+ * Kafka serde for one sealed type of commands or events. Wraps Apicurio's Avro serde and resolves
+ * ids from the bundled schemas. Each serializer and deserializer belongs to a single Kafka client.
  */
 public final class EventSerde<T> implements Serde<T> {
     private final AvroCodec<T> codec;

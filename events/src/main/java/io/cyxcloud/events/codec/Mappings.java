@@ -1,6 +1,14 @@
 package io.cyxcloud.events.codec;
 
 import io.cyxcloud.events.value.Bytes;
+
+import org.apache.avro.Schema;
+import org.apache.avro.generic.GenericFixed;
+import org.apache.avro.io.Decoder;
+import org.apache.avro.io.Encoder;
+import org.apache.avro.specific.SpecificData;
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodType;
@@ -18,20 +26,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
-import org.apache.avro.Schema;
-import org.apache.avro.generic.GenericFixed;
-import org.apache.avro.io.Decoder;
-import org.apache.avro.io.Encoder;
-import org.apache.avro.specific.SpecificData;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Builds the {@link Mapping} for a Java type and a schema.
- */
+/** Builds the {@link Mapping} for a Java type and a schema. */
 final class Mappings {
-    /**
- * Maximum field size. A corrupt length is rejected before memory is allocated for it.
- */
+    /** Maximum field size. A corrupt length is rejected before memory is allocated for it. */
     private static final int FIELD_BYTES_MAX = 32 << 20;
 
     private static final int UUID_BYTES = 16;
@@ -106,9 +104,7 @@ final class Mappings {
         };
     }
 
-    /**
- * Reads a length-prefixed bytes or string value.
- */
+    /** Reads a length-prefixed bytes or string value. */
     private static byte[] bytes(Decoder in) throws IOException {
         long length = in.readLong();
         if (length < 0 || length > FIELD_BYTES_MAX) {
@@ -119,9 +115,7 @@ final class Mappings {
         return bytes;
     }
 
-    /**
- * Writes a string in bulk. Avro's own encoder writes one character at a time.
- */
+    /** Writes a string in bulk. Avro's own encoder writes one character at a time. */
     private static void writeText(String text, Encoder out) throws IOException {
         out.writeBytes(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -135,8 +129,9 @@ final class Mappings {
     }
 
     /**
- * Returns the type itself if it is a record, and otherwise its permitted record with the given name.
- */
+     * Returns the type itself if it is a record, and otherwise its permitted record with the given
+     * name.
+     */
     static Class<?> record(Class<?> type, String name) {
         Class<?> found = type.isRecord() ? type : permitted(type, name);
         if (found == null) {
@@ -194,7 +189,9 @@ final class Mappings {
                 },
                 in -> {
                     List<@Nullable Object> list = new ArrayList<>();
-                    for (long blockCount = in.readArrayStart(); blockCount > 0; blockCount = in.arrayNext()) {
+                    for (long blockCount = in.readArrayStart();
+                            blockCount > 0;
+                            blockCount = in.arrayNext()) {
                         for (long i = 0; i < blockCount; i++) {
                             list.add(element.read(in));
                         }
@@ -229,8 +226,9 @@ final class Mappings {
     }
 
     /**
- * Reads a map. Most maps have at most one entry and are built immutable, so that record constructors need not copy them.
- */
+     * Reads a map. Most maps have at most one entry and are built immutable, so that record
+     * constructors need not copy them.
+     */
     private static Map<String, ?> readMap(Decoder in, Mapping element) throws IOException {
         Map<String, Object> map = Map.of();
         for (long blockCount = in.readMapStart(); blockCount > 0; blockCount = in.mapNext()) {
@@ -248,9 +246,7 @@ final class Mappings {
         return map;
     }
 
-    /**
- * Sorts the entries so that equal maps encode to equal bytes.
- */
+    /** Sorts the entries so that equal maps encode to equal bytes. */
     private static Map<?, ?> sorted(Map<?, ?> map) {
         return map.size() <= 1 ? map : new TreeMap<>(map);
     }
@@ -333,8 +329,8 @@ final class Mappings {
     }
 
     /**
- * Maps a value directly or, if the Java type is a wrapper record, through its only component.
- */
+     * Maps a value directly or, if the Java type is a wrapper record, through its only component.
+     */
     private static Mapping wrapped(
             Class<?> type,
             Function<Object, Object> to,

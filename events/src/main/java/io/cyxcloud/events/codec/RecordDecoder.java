@@ -3,14 +3,16 @@ package io.cyxcloud.events.codec;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import java.nio.ByteBuffer;
-import java.util.Optional;
-import java.util.function.IntSupplier;
+
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.IntSupplier;
 
 /**
  * Decodes the records of one topic, and separates foreign records from those of newer software.
@@ -52,9 +54,7 @@ public final class RecordDecoder<T> {
         return new RecordDecoder<>(topic, AvroCodec.strict(topic.valueType()), partitionCount);
     }
 
-    /**
- * Like {@link #strict(Topic, IntSupplier)}, for a topic whose partitions own no state.
- */
+    /** Like {@link #strict(Topic, IntSupplier)}, for a topic whose partitions own no state. */
     public static <T> RecordDecoder<T> strict(Topic<T> topic) {
         return strict(topic, withoutPartitionCount(topic));
     }
@@ -68,9 +68,7 @@ public final class RecordDecoder<T> {
         return new RecordDecoder<>(topic, AvroCodec.forEvents(topic.valueType()), partitionCount);
     }
 
-    /**
- * Like {@link #lenient(Topic, IntSupplier)}, for a topic whose partitions own no state.
- */
+    /** Like {@link #lenient(Topic, IntSupplier)}, for a topic whose partitions own no state. */
     public static <T> RecordDecoder<T> lenient(Topic<T> topic) {
         return lenient(topic, withoutPartitionCount(topic));
     }
@@ -89,9 +87,7 @@ public final class RecordDecoder<T> {
                 record.headers());
     }
 
-    /**
- * Like {@link #read(ConsumerRecord)}, but takes the parts of a record.
- */
+    /** Like {@link #read(ConsumerRecord)}, but takes the parts of a record. */
     public Optional<T> read(
             int partition,
             long offset,

@@ -1,17 +1,24 @@
 package io.cyxcloud.events.codec;
 
 import io.cyxcloud.events.value.Bytes;
-import java.util.Map;
-import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
+
 import org.apache.avro.Schema;
 import org.apache.avro.generic.IndexedRecord;
 import org.apache.avro.specific.SpecificRecordBase;
 
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
 /**
- * Maps Java records to and from the generated Avro classes by field name. This confines Avro to this package and avoids hand-written mappings. Each {@link Mapping} is built once per class. Thread-safe.
- * 
- * <p>A record maps to the Avro record with the same simple name. A single-component record, such as an id, maps to its component if the schema has no record there. A sealed interface maps to a union of its records, a nullable component to a union with null, {@link Bytes} to bytes, and {@link UUID} to a 16-byte fixed.
+ * Maps Java records to and from the generated Avro classes by field name. This confines Avro to
+ * this package and avoids hand-written mappings. Each {@link Mapping} is built once per class.
+ * Thread-safe.
+ *
+ * <p>A record maps to the Avro record with the same simple name. A single-component record, such as
+ * an id, maps to its component if the schema has no record there. A sealed interface maps to a
+ * union of its records, a nullable component to a union with null, {@link Bytes} to bytes, and
+ * {@link UUID} to a 16-byte fixed.
  */
 final class RecordMapper {
     private static final Map<Class<?>, RecordMapping> BY_RECORD = new ConcurrentHashMap<>();
@@ -21,17 +28,16 @@ final class RecordMapper {
 
     private RecordMapper() {}
 
-    /**
- * Converts a value to an instance of the class generated for {@code schema}.
- */
+    /** Converts a value to an instance of the class generated for {@code schema}. */
     static SpecificRecordBase toAvro(Object value, Schema schema) {
         return mapping(value.getClass(), schema).toAvro(value);
     }
 
     /**
- * Converts an Avro record to the given Java type.
- * @throws UnreadableRecordException if the Java type rejects the values
- */
+     * Converts an Avro record to the given Java type.
+     *
+     * @throws UnreadableRecordException if the Java type rejects the values
+     */
     static <T> T fromAvro(IndexedRecord avro, Class<T> type) {
         Map<String, RecordMapping> mappings =
                 BY_TYPE.computeIfAbsent(type, _ -> new ConcurrentHashMap<>());
@@ -44,9 +50,7 @@ final class RecordMapper {
         return type.cast(mapping.fromAvro(avro));
     }
 
-    /**
- * Returns the cached mapping. Racing threads may each build one, which is harmless.
- */
+    /** Returns the cached mapping. Racing threads may each build one, which is harmless. */
     static RecordMapping mapping(Class<?> type, Schema schema) {
         RecordMapping known = BY_RECORD.get(type);
         if (known != null) {

@@ -1,5 +1,12 @@
 package io.cyxcloud.events.codec;
 
+import org.apache.avro.Schema;
+import org.apache.avro.generic.IndexedRecord;
+import org.apache.avro.io.Decoder;
+import org.apache.avro.io.Encoder;
+import org.apache.avro.specific.SpecificRecordBase;
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -9,22 +16,18 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import org.apache.avro.Schema;
-import org.apache.avro.generic.IndexedRecord;
-import org.apache.avro.io.Decoder;
-import org.apache.avro.io.Encoder;
-import org.apache.avro.specific.SpecificRecordBase;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the components of a Java record to the fields of the generated Avro class with the same name.
+ * Maps the components of a Java record to the fields of the generated Avro class with the same
+ * name.
  */
 final class RecordMapping implements Mapping {
     /**
- * The mapping of one record component.
- * @param index position among the record's components
- * @param position position of the field in the schema
- */
+     * The mapping of one record component.
+     *
+     * @param index position among the record's components
+     * @param position position of the field in the schema
+     */
     private record FieldMapping(MethodHandle accessor, int index, int position, Mapping mapping) {}
 
     private static final MethodHandle READ = Accessors.method(Mapping.class, "read", Decoder.class);
@@ -42,9 +45,7 @@ final class RecordMapping implements Mapping {
     private final MethodHandle avroConstructor;
     private final MethodHandle constructor;
 
-    /**
- * Sorted by position in the schema.
- */
+    /** Sorted by position in the schema. */
     private final FieldMapping[] fields;
 
     // Built lazily. Racing threads may each build one, which is harmless.
@@ -52,7 +53,10 @@ final class RecordMapping implements Mapping {
     private @Nullable MethodHandle writer;
 
     private RecordMapping(
-            Class<?> type, MethodHandle avroConstructor, MethodHandle constructor, FieldMapping[] fields) {
+            Class<?> type,
+            MethodHandle avroConstructor,
+            MethodHandle constructor,
+            FieldMapping[] fields) {
         this.type = type;
         this.avroConstructor = avroConstructor;
         this.constructor = constructor;
@@ -75,9 +79,7 @@ final class RecordMapping implements Mapping {
         return new RecordMapping(type, avroConstructor, canonical(type), fields);
     }
 
-    /**
- * Returns a handle for the canonical constructor that takes its arguments as one array.
- */
+    /** Returns a handle for the canonical constructor that takes its arguments as one array. */
     static MethodHandle canonical(Class<?> type) {
         Class<?>[] types =
                 Arrays.stream(type.getRecordComponents())
@@ -153,8 +155,10 @@ final class RecordMapping implements Mapping {
     }
 
     /**
- * Combines all fields into one method handle in which accessors and mappings are constants. The JIT compiles it to straight-line code, whereas a loop needs three or four indirect calls per field.
- */
+     * Combines all fields into one method handle in which accessors and mappings are constants. The
+     * JIT compiles it to straight-line code, whereas a loop needs three or four indirect calls per
+     * field.
+     */
     private MethodHandle writer() {
         MethodHandle all = writer;
         if (all == null) {
@@ -171,9 +175,7 @@ final class RecordMapping implements Mapping {
         return all;
     }
 
-    /**
- * Like {@link #writer}, for reading each field into its constructor argument.
- */
+    /** Like {@link #writer}, for reading each field into its constructor argument. */
     private MethodHandle reader() {
         MethodHandle all = reader;
         if (all == null) {

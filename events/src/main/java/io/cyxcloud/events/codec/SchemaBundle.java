@@ -1,5 +1,8 @@
 package io.cyxcloud.events.codec;
 
+import org.apache.avro.Schema;
+import org.apache.avro.SchemaNormalization;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,13 +17,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.apache.avro.Schema;
-import org.apache.avro.SchemaNormalization;
 
 /**
- * Looks up schemas by id. Contains every version of every schema, from {@code schema-history/} in the jar, and can fetch the schemas of newer software from fallback sources. Thread-safe.
- * 
- * <p>An id is 30 bits of the CRC-64-AVRO fingerprint of the schema's canonical form, with bit 30 set. Writers therefore agree on ids without a registry, and the ids cannot collide with those that a registry assigns from 1 upwards. A test checks that bundled schemas have distinct ids.
+ * Looks up schemas by id. Contains every version of every schema, from {@code schema-history/} in
+ * the jar, and can fetch the schemas of newer software from fallback sources. Thread-safe.
+ *
+ * <p>An id is 30 bits of the CRC-64-AVRO fingerprint of the schema's canonical form, with bit 30
+ * set. Writers therefore agree on ids without a registry, and the ids cannot collide with those
+ * that a registry assigns from 1 upwards. A test checks that bundled schemas have distinct ids.
  */
 public final class SchemaBundle {
     public static final String HISTORY_INDEX = "schema-history/index.txt";
@@ -32,9 +36,7 @@ public final class SchemaBundle {
     private final Map<Integer, Schema> fetched = new ConcurrentHashMap<>();
     private volatile List<SchemaSource> sources = List.of();
 
-    /**
- * One version of a record's schema. Version numbers start at 1.
- */
+    /** One version of a record's schema. Version numbers start at 1. */
     record Version(String name, int number, Schema schema) {}
 
     private SchemaBundle(Map<Integer, Version> byId) {
@@ -42,18 +44,17 @@ public final class SchemaBundle {
     }
 
     /**
- * Loads the bundle from the resources in the package of {@code anchor}.
- * @param anchor a class in the package that contains {@code schema-history/index.txt}
- */
+     * Loads the bundle from the resources in the package of {@code anchor}.
+     *
+     * @param anchor a class in the package that contains {@code schema-history/index.txt}
+     */
     public static SchemaBundle load(Class<?> anchor) {
         SchemaBundle bundle = new SchemaBundle(new HashMap<>());
         bundle.loadAll(anchor);
         return bundle;
     }
 
-    /**
- * Returns the schemas of the event log.
- */
+    /** Returns the schemas of the event log. */
     public static SchemaBundle events() {
         return Holder.EVENTS;
     }
@@ -63,24 +64,21 @@ public final class SchemaBundle {
         return (int) (fingerprint & ((1L << ID_BITS) - 1)) | (1 << ID_BITS);
     }
 
-    /**
- * Sets the sources that are tried, in order, for schemas that are not bundled.
- */
+    /** Sets the sources that are tried, in order, for schemas that are not bundled. */
     public void setFallbackSources(List<SchemaSource> from) {
         sources = List.copyOf(from);
     }
 
-    /**
- * Returns a bundle with the same bundled schemas and no fallback sources.
- */
+    /** Returns a bundle with the same bundled schemas and no fallback sources. */
     SchemaBundle bundledOnly() {
         return new SchemaBundle(byId);
     }
 
     /**
- * Returns the schema that a record was written with.
- * @throws UnknownSchemaException if neither the bundle nor a fallback source has the id
- */
+     * Returns the schema that a record was written with.
+     *
+     * @throws UnknownSchemaException if neither the bundle nor a fallback source has the id
+     */
     public Schema byId(int id) {
         Version version = byId.get(id);
         return version != null ? version.schema : fetched.computeIfAbsent(id, this::fetch);
@@ -110,16 +108,12 @@ public final class SchemaBundle {
         return Unmarked.IDS.contains(id);
     }
 
-    /**
- * Returns whether the schema is bundled with this software.
- */
+    /** Returns whether the schema is bundled with this software. */
     boolean isBundled(int id) {
         return byId.containsKey(id);
     }
 
-    /**
- * Returns all bundled schemas.
- */
+    /** Returns all bundled schemas. */
     public List<Schema> schemas() {
         return byId.values().stream().map(Version::schema).toList();
     }

@@ -1,6 +1,10 @@
 package io.cyxcloud.events.codec;
 
 import io.cyxcloud.events.codec.SchemaBundle.Version;
+
+import org.apache.avro.Schema;
+import org.apache.avro.SchemaParseException;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,13 +25,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import org.apache.avro.Schema;
-import org.apache.avro.SchemaParseException;
 
 /**
- * Client for an optional Apicurio Registry. Publishes the bundled schemas under the ids that records already carry, so that external consumers can resolve them. Writers do not need the registry. Thread-safe.
- * 
- * <p>A registry assigns its own ids but preserves imported ones. The schemas are therefore published as an import, from which the registry takes those that it lacks.
+ * Client for an optional Apicurio Registry. Publishes the bundled schemas under the ids that
+ * records already carry, so that external consumers can resolve them. Writers do not need the
+ * registry. Thread-safe.
+ *
+ * <p>A registry assigns its own ids but preserves imported ones. The schemas are therefore
+ * published as an import, from which the registry takes those that it lacks.
  */
 public final class SchemaRegistry implements SchemaSource {
     private static final String GROUP = "cyxcloud";
@@ -40,19 +45,21 @@ public final class SchemaRegistry implements SchemaSource {
     private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
 
     /**
- * Creates a client that connects on first use.
- * @param url base URL, such as {@code http://127.0.0.1:8080}
- */
+     * Creates a client that connects on first use.
+     *
+     * @param url base URL, such as {@code http://127.0.0.1:8080}
+     */
     public SchemaRegistry(URI url) {
         String text = url.toString().replaceAll("/+$", "");
         this.api = text.endsWith(API) ? text : text + API;
     }
 
     /**
- * Publishes the bundled schemas that the registry lacks.
- * @return the number of schemas that were missing
- * @throws RegistryUnavailableException if the registry does not respond or rejects the import
- */
+     * Publishes the bundled schemas that the registry lacks.
+     *
+     * @return the number of schemas that were missing
+     * @throws RegistryUnavailableException if the registry does not respond or rejects the import
+     */
     public int publish(SchemaBundle bundle) {
         return publish(bundle.versions());
     }
@@ -103,7 +110,11 @@ public final class SchemaRegistry implements SchemaSource {
     private HttpResponse<String> checked(HttpResponse<String> response) {
         if (response.statusCode() / 100 != 2) {
             throw new RegistryUnavailableException(
-                    "%s returned status %d: %s".formatted(response.uri(), response.statusCode(), response.body().lines().findFirst().orElse("")),
+                    "%s returned status %d: %s"
+                            .formatted(
+                                    response.uri(),
+                                    response.statusCode(),
+                                    response.body().lines().findFirst().orElse("")),
                     null);
         }
         return response;
@@ -120,9 +131,7 @@ public final class SchemaRegistry implements SchemaSource {
         }
     }
 
-    /**
- * Builds an archive of the schemas in the registry's export format.
- */
+    /** Builds an archive of the schemas in the registry's export format. */
     private static byte[] archive(Collection<Version> versions) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(bytes)) {

@@ -1,11 +1,13 @@
 package io.cyxcloud.events.codec;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.avro.util.ClassSecurityValidator;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
 /**
- * Registers the packages of the generated classes with Avro, which instantiates only trusted classes. No other package is added. The setting is process-wide.
+ * Registers the packages of the generated classes with Avro, which instantiates only trusted
+ * classes. No other package is added. The setting is process-wide.
  */
 final class TrustedPackages {
     private static final Set<String> NAMES = ConcurrentHashMap.newKeySet();

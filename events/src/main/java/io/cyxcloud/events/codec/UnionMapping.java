@@ -1,20 +1,17 @@
 package io.cyxcloud.events.codec;
 
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
 import org.apache.avro.generic.IndexedRecord;
 import org.apache.avro.io.Decoder;
 import org.apache.avro.io.Encoder;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Maps an Avro union: a choice of records, optionally with null, or a single nullable type.
- */
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/** Maps an Avro union: a choice of records, optionally with null, or a single nullable type. */
 final class UnionMapping implements Mapping {
-    /**
- * The mapping of the null branch.
- */
+    /** The mapping of the null branch. */
     static final Mapping NULL_BRANCH =
             new Mapping() {
                 @Override
@@ -46,11 +43,12 @@ final class UnionMapping implements Mapping {
     private final Map<String, Integer> byName;
 
     /**
- * Creates a union mapping.
- * @param options the branches, in schema order
- * @param byClass branch index by Java class; empty if there is only one non-null branch
- * @param byName branch index by Avro record name
- */
+     * Creates a union mapping.
+     *
+     * @param options the branches, in schema order
+     * @param byClass branch index by Java class; empty if there is only one non-null branch
+     * @param byName branch index by Avro record name
+     */
     UnionMapping(
             List<Mapping> options, Map<Class<?>, Integer> byClass, Map<String, Integer> byName) {
         this.options = options.toArray(Mapping[]::new);
@@ -70,7 +68,8 @@ final class UnionMapping implements Mapping {
         int index =
                 onlyBranchIndex >= 0
                         ? onlyBranchIndex
-                        : requireBranch(byName.get(((IndexedRecord) value).getSchema().getName()), value);
+                        : requireBranch(
+                                byName.get(((IndexedRecord) value).getSchema().getName()), value);
         return options[index].fromAvro(value);
     }
 
@@ -94,7 +93,9 @@ final class UnionMapping implements Mapping {
     }
 
     private int index(Object value) {
-        return onlyBranchIndex >= 0 ? onlyBranchIndex : requireBranch(byClass.get(value.getClass()), value);
+        return onlyBranchIndex >= 0
+                ? onlyBranchIndex
+                : requireBranch(byClass.get(value.getClass()), value);
     }
 
     private static int requireBranch(@Nullable Integer index, Object value) {

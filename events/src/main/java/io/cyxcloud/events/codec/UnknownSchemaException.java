@@ -1,7 +1,8 @@
 package io.cyxcloud.events.codec;
 
 /**
- * Thrown when a record uses a schema that this software does not have, most likely because newer software wrote it.
+ * Thrown when a record uses a schema that this software does not have, most likely because newer
+ * software wrote it.
  */
 public final class UnknownSchemaException extends UnreadableRecordException {
     private static final long serialVersionUID = 1L;

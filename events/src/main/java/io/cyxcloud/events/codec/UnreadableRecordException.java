@@ -3,7 +3,8 @@ package io.cyxcloud.events.codec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when bytes are not a record of the expected type, for example because of a wrong magic byte, an unknown schema or truncation.
+ * Thrown when bytes are not a record of the expected type, for example because of a wrong magic
+ * byte, an unknown schema or truncation.
  */
 public class UnreadableRecordException extends RuntimeException {
     private static final long serialVersionUID = 1L;

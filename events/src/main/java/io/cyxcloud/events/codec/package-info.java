@@ -1,4 +1,4 @@
-/** Values to Avro bytes and back, in the wire format of Apicurio's serde. */
+/** Avro encoding of commands, events and rows, in the wire format of Apicurio's serdes. */
 @NullMarked
 package io.cyxcloud.events.codec;
 

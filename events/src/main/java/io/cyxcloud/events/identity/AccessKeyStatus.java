@@ -1,8 +1,6 @@
 package io.cyxcloud.events.identity;
 
-/**
- * Whether an access key may sign requests.
- */
+/** Whether an access key may sign requests. */
 public enum AccessKeyStatus {
     ACTIVE,
     INACTIVE

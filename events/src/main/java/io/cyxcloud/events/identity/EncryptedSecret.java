@@ -4,8 +4,11 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.WrappedKey;
 
 /**
- * The secret of an access key as stored in the log, encrypted with AES-256-GCM under its own data key.
+ * The secret of an access key as stored in the log, encrypted with AES-256-GCM under its own data
+ * key.
+ *
  * @param key the wrapped data key
- * @param ciphertext the encrypted secret and a 16-byte tag; the associated data identifies the access key
+ * @param ciphertext the encrypted secret and a 16-byte tag; the associated data identifies the
+ *     access key
  */
 public record EncryptedSecret(WrappedKey key, Bytes ciphertext) {}

@@ -1,8 +1,6 @@
 package io.cyxcloud.events.identity;
 
-/**
- * An IAM user, group, role or managed policy. Names are unique within a kind.
- */
+/** An IAM user, group, role or managed policy. Names are unique within a kind. */
 public record Entity(EntityKind kind, String name) {
     public static Entity user(String name) {
         return new Entity(EntityKind.USER, name);

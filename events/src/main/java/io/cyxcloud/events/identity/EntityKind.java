@@ -1,8 +1,6 @@
 package io.cyxcloud.events.identity;
 
-/**
- * The kinds of named IAM entity, with their IAM limits.
- */
+/** The kinds of named IAM entity, with their IAM limits. */
 public enum EntityKind {
     USER(IdentityLimits.USERS_MAX, IdentityLimits.NAME_CHARS_MAX, 2_048, 0),
     GROUP(300, 128, 5_120, 0),
@@ -22,9 +20,7 @@ public enum EntityKind {
         this.documentCharsMax = documentCharsMax;
     }
 
-    /**
- * Returns the maximum number of entities of this kind in a cluster.
- */
+    /** Returns the maximum number of entities of this kind in a cluster. */
     public int countMax() {
         return countMax;
     }
@@ -33,23 +29,17 @@ public enum EntityKind {
         return nameCharsMax;
     }
 
-    /**
- * Returns the maximum total length of an entity's inline policies; 0 if this kind has none.
- */
+    /** Returns the maximum total length of an entity's inline policies; 0 if this kind has none. */
     public int inlineCharsMax() {
         return inlineCharsMax;
     }
 
-    /**
- * Returns the maximum length of an entity's document; 0 if this kind has none.
- */
+    /** Returns the maximum length of an entity's document; 0 if this kind has none. */
     public int documentCharsMax() {
         return documentCharsMax;
     }
 
-    /**
- * Returns whether policies can grant permissions to entities of this kind.
- */
+    /** Returns whether policies can grant permissions to entities of this kind. */
     public boolean hasPolicies() {
         return inlineCharsMax > 0;
     }

@@ -2,31 +2,22 @@ package io.cyxcloud.events.identity;
 
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.Quota;
+
 import org.jspecify.annotations.Nullable;
 
-/**
- * Commands of {@code cyx.identity-commands}. Times are Unix ms from the sender's clock.
- */
+/** Commands of {@code cyx.identity-commands}. Times are Unix ms from the sender's clock. */
 public sealed interface IdentityCommand {
     CommandId commandId();
 
-    /**
- * Returns the entity name or access key that the command targets, which is the record key.
- */
+    /** Returns the entity name or access key that the command targets, which is the record key. */
     String subject();
 
-    /**
- * A command about a user or its access keys.
- */
+    /** A command about a user or its access keys. */
     sealed interface ForUser extends IdentityCommand {}
 
-    /**
- * A command about policies, groups or roles.
- */
+    /** A command about policies, groups or roles. */
     sealed interface ForEntity extends IdentityCommand {
-        /**
- * Returns the entity that the command changes.
- */
+        /** Returns the entity that the command changes. */
         Entity entity();
 
         long atMs();
@@ -38,9 +29,11 @@ public sealed interface IdentityCommand {
     }
 
     /**
- * Creates a user under an unused name.
- * @param ownerId owner id of the user's buckets: 64 random hex digits, never reused, so that a later user with the same name does not inherit the buckets
- */
+     * Creates a user under an unused name.
+     *
+     * @param ownerId owner id of the user's buckets: 64 random hex digits, never reused, so that a
+     *     later user with the same name does not inherit the buckets
+     */
     record CreateUser(
             CommandId commandId, String name, String displayName, String ownerId, long atMs)
             implements ForUser {
@@ -51,8 +44,9 @@ public sealed interface IdentityCommand {
     }
 
     /**
- * Deletes a user that has no access keys, policies or groups. The user's buckets remain accessible to the root key.
- */
+     * Deletes a user that has no access keys, policies or groups. The user's buckets remain
+     * accessible to the root key.
+     */
     record DeleteUser(CommandId commandId, String name, long atMs) implements ForUser {
         @Override
         public String subject() {
@@ -60,9 +54,7 @@ public sealed interface IdentityCommand {
         }
     }
 
-    /**
- * Sets the quota for all of a user's buckets combined.
- */
+    /** Sets the quota for all of a user's buckets combined. */
     record SetUserQuota(CommandId commandId, String name, Quota quota, long atMs)
             implements ForUser {
         @Override
@@ -72,9 +64,10 @@ public sealed interface IdentityCommand {
     }
 
     /**
- * Creates an active access key for a user.
- * @param accessKey access key id, generated randomly by the sender, like the secret
- */
+     * Creates an active access key for a user.
+     *
+     * @param accessKey access key id, generated randomly by the sender, like the secret
+     */
     record CreateAccessKey(
             CommandId commandId, String user, String accessKey, EncryptedSecret secret, long atMs)
             implements ForUser {
@@ -101,10 +94,11 @@ public sealed interface IdentityCommand {
     }
 
     /**
- * Creates a group, role or managed policy under a name that is unused within its kind.
- * @param id random id chosen by the sender and never reused; 64 hex digits for a role
- * @param document JSON of a managed policy, or of a role's trust policy; otherwise empty
- */
+     * Creates a group, role or managed policy under a name that is unused within its kind.
+     *
+     * @param id random id chosen by the sender and never reused; 64 hex digits for a role
+     * @param document JSON of a managed policy, or of a role's trust policy; otherwise empty
+     */
     record CreateEntity(
             CommandId commandId,
             Entity entity,
@@ -117,16 +111,15 @@ public sealed interface IdentityCommand {
     /** Deletes a group, role or managed policy that nothing depends on. */
     record DeleteEntity(CommandId commandId, Entity entity, long atMs) implements ForEntity {}
 
-    /**
- * Replaces the document of a managed policy or the trust policy of a role.
- */
+    /** Replaces the document of a managed policy or the trust policy of a role. */
     record ReplaceDocument(CommandId commandId, Entity entity, String document, long atMs)
             implements ForEntity {}
 
     /**
- * Sets or removes an inline policy of a user, group or role.
- * @param document policy JSON; null to remove the policy
- */
+     * Sets or removes an inline policy of a user, group or role.
+     *
+     * @param document policy JSON; null to remove the policy
+     */
     record SetInlinePolicy(
             CommandId commandId, Entity entity, String policy, @Nullable String document, long atMs)
             implements ForEntity {}

@@ -1,21 +1,17 @@
 package io.cyxcloud.events.identity;
 
-import io.cyxcloud.events.state.EntityRow;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.Quota;
 
 /**
- * Events of {@code cyx.identity-events}. Gateways fold these events, and no other state contains the secrets.
+ * Events of {@code cyx.identity-events}. Gateways fold these events, and no other state contains
+ * the secrets.
  */
 public sealed interface IdentityEvent {
-    /**
- * An event about a user or its access keys.
- */
+    /** An event about a user or its access keys. */
     sealed interface ForUser extends IdentityEvent {}
 
-    /**
- * An event about policies, groups or roles.
- */
+    /** An event about policies, groups or roles. */
     sealed interface ForEntity extends IdentityEvent {}
 
     record UserCreated(
@@ -45,13 +41,14 @@ public sealed interface IdentityEvent {
             implements ForUser {}
 
     /**
- * A user, group, role or managed policy was created or changed.
- * @param row the entity's new state
- */
+     * A user, group, role or managed policy was created or changed.
+     *
+     * @param row the entity's new state
+     */
     record EntityChanged(CommandId commandId, EntityRow row, long atMs) implements ForEntity {}
 
     /**
- * A group, role or managed policy was deleted, or a user no longer has any policies or groups.
- */
+     * A group, role or managed policy was deleted, or a user no longer has any policies or groups.
+     */
     record EntityDeleted(CommandId commandId, Entity entity, long atMs) implements ForEntity {}
 }

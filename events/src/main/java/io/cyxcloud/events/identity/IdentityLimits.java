@@ -4,19 +4,13 @@ package io.cyxcloud.events.identity;
  * Limits on users, access keys and policies. The decider enforces them, and readers rely on them.
  */
 public final class IdentityLimits {
-    /**
- * Maximum users per cluster. A gateway keeps all keys in memory, at about 500 bytes each.
- */
+    /** Maximum users per cluster. A gateway keeps all keys in memory, at about 500 bytes each. */
     public static final int USERS_MAX = 10_000;
 
-    /**
- * Maximum access keys per user, active or not. As in IAM, two allow key rotation.
- */
+    /** Maximum access keys per user, active or not. As in IAM, two allow key rotation. */
     public static final int KEYS_PER_USER_MAX = 2;
 
-    /**
- * Maximum access keys per cluster.
- */
+    /** Maximum access keys per cluster. */
     public static final int KEYS_MAX = USERS_MAX * KEYS_PER_USER_MAX;
 
     public static final int NAME_CHARS_MAX = 64;
@@ -24,16 +18,12 @@ public final class IdentityLimits {
     public static final int ACCESS_KEY_CHARS_MIN = 16;
     public static final int ACCESS_KEY_CHARS_MAX = 128;
 
-    /**
- * Maximum size of an encrypted secret.
- */
+    /** Maximum size of an encrypted secret. */
     public static final int SECRET_BYTES_MAX = 1_024;
 
     public static final int GROUPS_PER_USER_MAX = 10;
 
-    /**
- * Maximum managed policies attached to one user, group or role.
- */
+    /** Maximum managed policies attached to one user, group or role. */
     public static final int ATTACHED_MAX = 10;
 
     public static final int POLICY_NAME_CHARS_MAX = 128;

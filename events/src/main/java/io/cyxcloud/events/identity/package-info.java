@@ -1,4 +1,4 @@
-/** Users of the S3 API and their access keys. */
+/** Commands, events and rows for users, access keys, groups, roles and policies. */
 @NullMarked
 package io.cyxcloud.events.identity;
 

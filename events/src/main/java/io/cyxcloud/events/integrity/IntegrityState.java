@@ -3,10 +3,10 @@ package io.cyxcloud.events.integrity;
 import io.cyxcloud.events.integrity.IntegrityEvent.LogDiverged;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileFinished;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileStarted;
-import io.cyxcloud.events.query.Alert;
-import io.cyxcloud.events.query.AlertKind;
-import java.util.Optional;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
 
 /**
  * The fold of {@link IntegrityEvent}s. Immutable.
@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record IntegrityState(long generation, boolean reconciling, @Nullable String finding) {
     public static final IntegrityState INITIAL = new IntegrityState(0, false, null);
 
-    /**
- * Returns the state after an event. Events of a superseded generation have no effect.
- */
+    /** Returns the state after an event. Events of a superseded generation have no effect. */
     public IntegrityState apply(IntegrityEvent event) {
         boolean current = event.generation() == generation;
         return switch (event) {
@@ -37,9 +35,7 @@ public record IntegrityState(long generation, boolean reconciling, @Nullable Str
         };
     }
 
-    /**
- * Returns whether derived records and state can be trusted to match the log.
- */
+    /** Returns whether derived records and state can be trusted to match the log. */
     public boolean isIntact() {
         return !reconciling && finding == null;
     }
@@ -61,7 +57,7 @@ public record IntegrityState(long generation, boolean reconciling, @Nullable Str
                                 true,
                                 "the event log lost records ("
                                         + evidence
-                                        + "). Shard deletion has"
-                                        + " stopped and writes may fail. Run 'cyxcloud log reconcile'"));
+                                        + "). Shard deletion has stopped and writes may fail. Run"
+                                        + " 'cyxcloud log reconcile'"));
     }
 }

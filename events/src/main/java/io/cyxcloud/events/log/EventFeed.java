@@ -6,6 +6,13 @@ import io.cyxcloud.events.codec.UnknownSchemaException;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.Bytes;
+
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.WakeupException;
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,21 +23,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.WakeupException;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Reads committed records from several topics, starting at a given time and optionally filtered by key. Uses no consumer group and skips foreign records. Needs one connection and {@link #BYTES_MAX} of memory.
- * 
+ * Reads committed records from several topics, starting at a given time and optionally filtered by
+ * key. Uses no consumer group and skips foreign records. Needs one connection and {@link
+ * #BYTES_MAX} of memory.
+ *
  * <p>One thread calls {@link #run} or {@link #drain}. Any thread may call {@link #close}.
  */
 public final class EventFeed implements AutoCloseable {
-    /**
- * Maximum size of a fetch response.
- */
+    /** Maximum size of a fetch response. */
     private static final int BYTES_MAX = 4 << 20;
 
     private static final int PARTITION_BYTES_MAX = 256 << 10;
@@ -62,9 +64,7 @@ public final class EventFeed implements AutoCloseable {
             return new LogPosition(record.partition(), record.offset());
         }
 
-        /**
- * Returns the record timestamp, Unix ms.
- */
+        /** Returns the record timestamp, Unix ms. */
         public long timestampMs() {
             return record.timestamp();
         }
@@ -86,25 +86,26 @@ public final class EventFeed implements AutoCloseable {
         }
     }
 
-    /**
- * Receives records on the reading thread, in offset order within each partition.
- */
+    /** Receives records on the reading thread, in offset order within each partition. */
     public interface Sink {
         void accept(Entry entry);
     }
 
     /**
- * Creates a feed that starts, in each partition, at the first record at or after the given time.
- * @param sinceMs start time for each topic, Unix ms
- */
+     * Creates a feed that starts, in each partition, at the first record at or after the given
+     * time.
+     *
+     * @param sinceMs start time for each topic, Unix ms
+     */
     public EventFeed(KafkaAccess kafka, Map<Topic<?>, Long> sinceMs) {
         this(kafka, sinceMs, null);
     }
 
     /**
- * Creates a feed for the given keys. It reads only the partitions of those keys.
- * @param keys record keys from {@link RecordKeys}; null for all
- */
+     * Creates a feed for the given keys. It reads only the partitions of those keys.
+     *
+     * @param keys record keys from {@link RecordKeys}; null for all
+     */
     public EventFeed(KafkaAccess kafka, Map<Topic<?>, Long> sinceMs, @Nullable Set<Bytes> keys) {
         this.keys = keys == null ? null : Set.copyOf(keys);
         for (Topic<?> topic : sinceMs.keySet()) {
@@ -141,7 +142,9 @@ public final class EventFeed implements AutoCloseable {
             Long at = found.get(partition);
             if (at == null) {
                 consumer.seekToEnd(List.of(partition));
-                var _ = consumer.position(partition); // seeks are lazy, so resolve the end offset now
+                var _ =
+                        consumer.position(
+                                partition); // seeks are lazy, so resolve the end offset now
             } else {
                 consumer.seek(partition, at);
             }
@@ -160,17 +163,18 @@ public final class EventFeed implements AutoCloseable {
                         .distinct();
     }
 
-    /**
- * Passes all records up to the current end offsets to the sink, then returns.
- */
+    /** Passes all records up to the current end offsets to the sink, then returns. */
     public void drain(Sink sink) {
         readTo(consumer.endOffsets(consumer.assignment()), sink);
     }
 
     /**
- * Passes exactly the records before the given end offsets to the sink, then returns. The feed must not be read afterwards.
- * @param endOffsets end offsets as returned by {@link #endOffsets}; partitions that are not listed are skipped
- */
+     * Passes exactly the records before the given end offsets to the sink, then returns. The feed
+     * must not be read afterwards.
+     *
+     * @param endOffsets end offsets as returned by {@link #endOffsets}; partitions that are not
+     *     listed are skipped
+     */
     public void drain(Map<String, List<Long>> endOffsets, Sink sink) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         endOffsets.forEach((topic, partitionEnds) -> {
@@ -200,22 +204,19 @@ public final class EventFeed implements AutoCloseable {
         }
     }
 
-    /**
- * Returns the current end offsets of each topic, indexed by partition.
- */
+    /** Returns the current end offsets of each topic, indexed by partition. */
     public Map<String, List<Long>> endOffsets() {
         Map<String, List<Long>> endOffsets = new TreeMap<>();
         consumer.endOffsets(consumer.assignment()).entrySet().stream()
                 .sorted(Comparator.comparingInt(end -> end.getKey().partition()))
                 .forEach(end ->
-                        endOffsets.computeIfAbsent(end.getKey().topic(), _ -> new ArrayList<>())
+                        endOffsets
+                                .computeIfAbsent(end.getKey().topic(), _ -> new ArrayList<>())
                                 .add(end.getValue()));
         return endOffsets;
     }
 
-    /**
- * Passes records to the sink until {@link #close} is called, then closes the consumer.
- */
+    /** Passes records to the sink until {@link #close} is called, then closes the consumer. */
     public void run(Sink sink) {
         try {
             while (!closed) {
@@ -231,8 +232,8 @@ public final class EventFeed implements AutoCloseable {
     }
 
     /**
- * Signals {@link #run} to return. If no thread runs the feed, call {@link #closeIdle} instead.
- */
+     * Signals {@link #run} to return. If no thread runs the feed, call {@link #closeIdle} instead.
+     */
     @Override
     public void close() {
         closed = true;

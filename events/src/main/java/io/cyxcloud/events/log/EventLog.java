@@ -4,32 +4,40 @@ import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
-import java.time.Duration;
-import java.util.Map;
-import java.util.Properties;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
 /**
- * Appends commands and events through one idempotent, non-transactional producer with acks=all. Thread-safe; one instance per process is enough.
- * 
- * <p>The producer must stay non-transactional. Readers compare the end offset of a command topic with the last record that they applied, and no reader ever applies a transaction marker.
- * 
- * <p>When the buffer set by {@link Limits} is full, an append blocks for {@code blockMax} and then fails.
+ * Appends commands and events through one idempotent, non-transactional producer with acks=all.
+ * Thread-safe; one instance per process is enough.
+ *
+ * <p>The producer must stay non-transactional. Readers compare the end offset of a command topic
+ * with the last record that they applied, and no reader ever applies a transaction marker.
+ *
+ * <p>When the buffer set by {@link Limits} is full, an append blocks for {@code blockMax} and then
+ * fails.
  */
 public final class EventLog implements AutoCloseable {
     /**
- * Buffering and timeout settings of the producer.
- * @param lingerMs how long a record may wait to be batched
- * @param bufferBytesMax memory for unacknowledged records
- * @param blockMax how long an append may wait for buffer space or topic metadata
- * @param deliveryMax how long a record is retried before its append fails
- * @param awaited whether callers wait for acknowledgements. If so, records linger only while more keep arriving, and compression is off because it needs 128 KiB of buffers for even a small batch
- */
+     * Buffering and timeout settings of the producer.
+     *
+     * @param lingerMs how long a record may wait to be batched
+     * @param bufferBytesMax memory for unacknowledged records
+     * @param blockMax how long an append may wait for buffer space or topic metadata
+     * @param deliveryMax how long a record is retried before its append fails
+     * @param awaited whether callers wait for acknowledgements. If so, records linger only while
+     *     more keep arriving, and compression is off because it needs 128 KiB of buffers for even a
+     *     small batch
+     */
     public record Limits(
             int lingerMs,
             long bufferBytesMax,
@@ -41,14 +49,12 @@ public final class EventLog implements AutoCloseable {
                 new Limits(5, 32L << 20, Duration.ofSeconds(5), Duration.ofSeconds(20), true);
 
         /**
- * For records that no caller waits for but that must not be lost while the process runs.
- */
+         * For records that no caller waits for but that must not be lost while the process runs.
+         */
         public static final Limits BACKGROUND =
                 new Limits(5, 32L << 20, Duration.ofSeconds(5), Duration.ofDays(1));
 
-        /**
- * Creates limits for records that are not awaited and always linger.
- */
+        /** Creates limits for records that are not awaited and always linger. */
         public Limits(int lingerMs, long bufferBytesMax, Duration blockMax, Duration deliveryMax) {
             this(lingerMs, bufferBytesMax, blockMax, deliveryMax, false);
         }
@@ -80,7 +86,8 @@ public final class EventLog implements AutoCloseable {
                                 true,
                                 "linger.ms",
                                 limits.lingerMs(),
-                                // records that arrive during a request are batched into the next one
+                                // records that arrive during a request are batched into the next
+                                // one
                                 "max.in.flight.requests.per.connection",
                                 1,
                                 "buffer.memory",
@@ -103,9 +110,11 @@ public final class EventLog implements AutoCloseable {
     }
 
     /**
- * Appends a record to the partition of its key.
- * @return a future that completes with the position once all in-sync replicas have the record, or fails with {@link LogUnavailableException}
- */
+     * Appends a record to the partition of its key.
+     *
+     * @return a future that completes with the position once all in-sync replicas have the record,
+     *     or fails with {@link LogUnavailableException}
+     */
     public <T> CompletableFuture<LogPosition> append(Topic<T> topic, byte[] key, T value) {
         int partition;
         try {
@@ -116,9 +125,7 @@ public final class EventLog implements AutoCloseable {
         return append(topic, partition, key, value);
     }
 
-    /**
- * Appends a record to the given partition.
- */
+    /** Appends a record to the given partition. */
     public <T> CompletableFuture<LogPosition> append(
             Topic<T> topic, int partition, byte[] key, T value) {
         CompletableFuture<LogPosition> done = new CompletableFuture<>();
@@ -153,9 +160,10 @@ public final class EventLog implements AutoCloseable {
     }
 
     /**
- * Returns the partition count of a topic, from the producer's metadata cache.
- * @throws LogUnavailableException if no broker responds within {@code blockMax}
- */
+     * Returns the partition count of a topic, from the producer's metadata cache.
+     *
+     * @throws LogUnavailableException if no broker responds within {@code blockMax}
+     */
     public int partitionCount(Topic<?> topic) {
         try {
             return producer.partitionsFor(topic.name()).size();
@@ -164,16 +172,12 @@ public final class EventLog implements AutoCloseable {
         }
     }
 
-    /**
- * Returns a lookup for record timestamps on the same brokers.
- */
+    /** Returns a lookup for record timestamps on the same brokers. */
     public RecordTimes times() {
         return times;
     }
 
-    /**
- * Waits up to five seconds for pending appends, then closes the producer.
- */
+    /** Waits up to five seconds for pending appends, then closes the producer. */
     @Override
     public void close() {
         if (groupCommit != null) {
@@ -184,7 +188,8 @@ public final class EventLog implements AutoCloseable {
 
     @SuppressWarnings("unchecked") // each topic maps to the codec of its own value type
     private <T> AvroCodec<T> codec(Topic<T> topic) {
-        return (AvroCodec<T>) codecs.computeIfAbsent(topic, t -> AvroCodec.forEvents(t.valueType()));
+        return (AvroCodec<T>)
+                codecs.computeIfAbsent(topic, t -> AvroCodec.forEvents(t.valueType()));
     }
 
     private static LogUnavailableException unavailable(Topic<?> topic, Exception cause) {

@@ -4,29 +4,28 @@ import io.cyxcloud.events.codec.Decoded;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.codec.UnknownSchemaException;
 import io.cyxcloud.events.topic.Topic;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
+
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
 
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
 /**
- * Reads the committed records of all partitions of one topic, from its beginning or its current end. Uses no consumer group. One thread calls {@link #run}; any thread may call {@link #close}.
+ * Reads the committed records of all partitions of one topic, from its beginning or its current
+ * end. Uses no consumer group. One thread calls {@link #run}; any thread may call {@link #close}.
  */
 public final class EventTail<T> implements AutoCloseable {
-    /**
- * The start position.
- */
+    /** The start position. */
     public enum From {
         BEGINNING,
         NOW
     }
 
-    /**
- * Receives records on the reading thread, in offset order within each partition.
- */
+    /** Receives records on the reading thread, in offset order within each partition. */
     public interface Sink<T> {
         void accept(LogPosition position, long timestampMs, T value);
 
@@ -75,15 +74,14 @@ public final class EventTail<T> implements AutoCloseable {
     }
 
     /**
- * Returns whether the topic existed when the tail was created. If not, the tail never delivers a record.
- */
+     * Returns whether the topic existed when the tail was created. If not, the tail never delivers
+     * a record.
+     */
     public boolean topicExists() {
         return !consumer.assignment().isEmpty();
     }
 
-    /**
- * Passes all records up to the current end offsets to the sink, then returns.
- */
+    /** Passes all records up to the current end offsets to the sink, then returns. */
     public void drain(Sink<T> sink) {
         Map<TopicPartition, Long> endOffsets = consumer.endOffsets(consumer.assignment());
         while (!closed
@@ -93,9 +91,7 @@ public final class EventTail<T> implements AutoCloseable {
         }
     }
 
-    /**
- * Passes records to the sink until {@link #close} is called, then closes the consumer.
- */
+    /** Passes records to the sink until {@link #close} is called, then closes the consumer. */
     public void run(Sink<T> sink) {
         try {
             while (!closed) {
@@ -111,8 +107,8 @@ public final class EventTail<T> implements AutoCloseable {
     }
 
     /**
- * Signals {@link #run} to return. If no thread runs the tail, call {@link #closeIdle} instead.
- */
+     * Signals {@link #run} to return. If no thread runs the tail, call {@link #closeIdle} instead.
+     */
     @Override
     public void close() {
         closed = true;

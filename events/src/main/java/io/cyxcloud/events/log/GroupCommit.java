@@ -1,28 +1,30 @@
 package io.cyxcloud.events.log;
 
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.errors.InterruptException;
 
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+
 /**
- * Flushes a producer as soon as records stop arriving. A lone record is sent immediately. Under load, records linger and are batched through the broker and every downstream fold, where a batch costs ten times as much as a record.
- * 
- * <p>This class affects only latency: records that it does not flush are sent after the linger time. While a flush waits for a slow broker, the producer sends everything immediately. Thread-safe.
+ * Flushes a producer as soon as records stop arriving. A lone record is sent immediately. Under
+ * load, records linger and are batched through the broker and every downstream fold, where a batch
+ * costs ten times as much as a record.
+ *
+ * <p>This class affects only latency: records that it does not flush are sent after the linger
+ * time. While a flush waits for a slow broker, the producer sends everything immediately.
+ * Thread-safe.
  */
 final class GroupCommit implements AutoCloseable {
-    /**
- * Interval between checks for new records.
- */
+    /** Interval between checks for new records. */
     private static final long POLL_INTERVAL_NS = 1_000_000;
 
-    /**
- * Number of records in one interval that makes the interval busy.
- */
+    /** Number of records in one interval that makes the interval busy. */
     static final int BUSY_RECORDS_MIN = 2;
 
     /**
- * Number of busy intervals that excuse one idle interval. Under heavy load a gap may mean only that the callers were not scheduled. A few blocking callers never sustain a run this long.
- */
+     * Number of busy intervals that excuse one idle interval. Under heavy load a gap may mean only
+     * that the callers were not scheduled. A few blocking callers never sustain a run this long.
+     */
     static final int BUSY_POLLS_PER_GAP = 3;
 
     private static final int CREDIT_MAX = 5 * BUSY_POLLS_PER_GAP;
@@ -33,25 +35,22 @@ final class GroupCommit implements AutoCloseable {
     private final Thread thread;
 
     /**
- * Starts the flusher thread.
- * @param flush sends the lingering records and waits for their acknowledgements
- */
+     * Starts the flusher thread.
+     *
+     * @param flush sends the lingering records and waits for their acknowledgements
+     */
     GroupCommit(Runnable flush) {
         this(flush, () -> LockSupport.parkNanos(POLL_INTERVAL_NS));
     }
 
-    /**
- * Starts the flusher thread with a custom wait for each interval.
- */
+    /** Starts the flusher thread with a custom wait for each interval. */
     GroupCommit(Runnable flush, Runnable pollWait) {
         this.flush = flush;
         this.pollWait = pollWait;
         this.thread = Thread.ofPlatform().daemon().name("group-commit").start(this::run);
     }
 
-    /**
- * Signals that the producer has accepted a record.
- */
+    /** Signals that the producer has accepted a record. */
     void appended() {
         appended.release();
     }

@@ -3,7 +3,8 @@ package io.cyxcloud.events.log;
 import org.apache.kafka.streams.processor.TimestampExtractor;
 
 /**
- * Timestamp extractors for Kafka Streams sources. The default extractor stops a task permanently at a record with a negative timestamp; these read such a timestamp as 0. Thread-safe.
+ * Timestamp extractors for Kafka Streams sources. The default extractor stops a task permanently at
+ * a record with a negative timestamp; these read such a timestamp as 0. Thread-safe.
  */
 public final class InputTimestamps {
     /** The record's own timestamp, for a task with one input. */

@@ -3,12 +3,11 @@ package io.cyxcloud.events.log;
 import io.cyxcloud.events.integrity.IntegrityEvent;
 import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.topic.Topics;
+
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/**
- * Follows {@code cyx.log-integrity} on a dedicated thread. Thread-safe.
- */
+/** Follows {@code cyx.log-integrity} on a dedicated thread. Thread-safe. */
 public final class IntegrityView implements AutoCloseable {
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 

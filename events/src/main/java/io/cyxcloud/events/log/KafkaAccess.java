@@ -1,16 +1,18 @@
 package io.cyxcloud.events.log;
 
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Properties;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Properties;
+
 /**
  * Connection settings for the Kafka brokers.
+ *
  * @param bootstrapServers comma-separated host:port pairs
  * @param properties additional Kafka client properties, such as security settings
  */
@@ -18,8 +20,11 @@ public record KafkaAccess(String bootstrapServers, Map<String, String> propertie
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(20);
 
     /**
- * Defaults that let a client fail over from a frozen, partitioned or powered-off broker. For metadata requests, a client prefers a connection in progress to opening a new one. With Kafka's defaults it is always reconnecting to the dead broker by the time it retries. These settings keep the longest retry backoff below the shortest reconnect backoff.
- */
+     * Defaults that let a client fail over from a frozen, partitioned or powered-off broker. For
+     * metadata requests, a client prefers a connection in progress to opening a new one. With
+     * Kafka's defaults it is always reconnecting to the dead broker by the time it retries. These
+     * settings keep the longest retry backoff below the shortest reconnect backoff.
+     */
     private static final Map<String, String> DEFAULTS =
             Map.of(
                     "retry.backoff.max.ms", "100",
@@ -38,17 +43,16 @@ public record KafkaAccess(String bootstrapServers, Map<String, String> propertie
     }
 
     /**
- * Returns settings for latency-sensitive clients, with a request timeout of 5 seconds instead of 30 unless one is configured. Unsuitable for large responses on slow links.
- */
+     * Returns settings for latency-sensitive clients, with a request timeout of 5 seconds instead
+     * of 30 unless one is configured. Unsuitable for large responses on slow links.
+     */
     public KafkaAccess withShortTimeout() {
         Map<String, String> all = new HashMap<>(properties);
         all.putIfAbsent("request.timeout.ms", String.valueOf(SHORT_REQUEST_TIMEOUT.toMillis()));
         return new KafkaAccess(bootstrapServers, all);
     }
 
-    /**
- * Returns the client properties, with {@code overrides} taking precedence.
- */
+    /** Returns the client properties, with {@code overrides} taking precedence. */
     public Properties with(Map<String, ?> overrides) {
         Map<String, Object> all = new HashMap<>(DEFAULTS);
         all.putAll(properties);
@@ -60,9 +64,11 @@ public record KafkaAccess(String bootstrapServers, Map<String, String> propertie
     }
 
     /**
- * Opens a raw-bytes consumer that reads only committed records, does not auto-commit and does not create topics.
- * @param overrides additional client properties, which take precedence
- */
+     * Opens a raw-bytes consumer that reads only committed records, does not auto-commit and does
+     * not create topics.
+     *
+     * @param overrides additional client properties, which take precedence
+     */
     public KafkaConsumer<byte[], byte[]> reader(Map<String, ?> overrides) {
         Map<String, Object> all = new HashMap<>();
         all.put("enable.auto.commit", false);
@@ -74,8 +80,9 @@ public record KafkaAccess(String bootstrapServers, Map<String, String> propertie
     }
 
     /**
- * Closes a consumer that is not in a group, without waiting up to half a second for its in-flight fetch.
- */
+     * Closes a consumer that is not in a group, without waiting up to half a second for its
+     * in-flight fetch.
+     */
     public static void closeQuickly(Consumer<?, ?> consumer) {
         consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
     }

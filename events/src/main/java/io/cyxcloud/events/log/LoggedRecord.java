@@ -2,14 +2,17 @@ package io.cyxcloud.events.log;
 
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.value.Bytes;
-import java.util.List;
-import java.util.Optional;
+
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+import java.util.Optional;
+
 /**
  * An undecoded Kafka record from any topic. Log exports consist of these.
+ *
  * @param timestampMs record timestamp set by the writer or the broker, Unix ms
  */
 public record LoggedRecord(
@@ -39,9 +42,7 @@ public record LoggedRecord(
         return content == null ? null : content.toArray();
     }
 
-    /**
- * Returns the approximate size in bytes.
- */
+    /** Returns the approximate size in bytes. */
     public int size() {
         int size = topic.length() + 2 * Long.BYTES + Integer.BYTES;
         size += key == null ? 0 : key.size();

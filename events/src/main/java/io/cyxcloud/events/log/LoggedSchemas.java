@@ -4,7 +4,15 @@ import io.cyxcloud.events.codec.RegistryUnavailableException;
 import io.cyxcloud.events.codec.SchemaBundle;
 import io.cyxcloud.events.codec.SchemaSource;
 import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.SchemaAdded;
 import io.cyxcloud.events.topic.Topics;
+
+import org.apache.avro.AvroRuntimeException;
+import org.apache.avro.Schema;
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -12,14 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.apache.avro.AvroRuntimeException;
-import org.apache.avro.Schema;
-import org.apache.kafka.common.KafkaException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The schemas stored in the log itself. Newer software publishes its schemas before using them, so that older processes can read its records. Thread-safe.
+ * The schemas stored in the log itself. Newer software publishes its schemas before using them, so
+ * that older processes can read its records. Thread-safe.
  */
 public final class LoggedSchemas implements SchemaSource {
     private static final Logger LOG = LoggerFactory.getLogger(LoggedSchemas.class);
@@ -30,9 +34,7 @@ public final class LoggedSchemas implements SchemaSource {
     private final Map<Integer, Schema> known = new HashMap<>();
     private long nextRefreshNs = System.nanoTime();
 
-    /**
- * Creates a source that connects on first use.
- */
+    /** Creates a source that connects on first use. */
     public LoggedSchemas(KafkaAccess kafka) {
         Map<String, String> properties = new HashMap<>(kafka.properties());
         properties.put("default.api.timeout.ms", String.valueOf(API_TIMEOUT_MS));
@@ -49,10 +51,11 @@ public final class LoggedSchemas implements SchemaSource {
     }
 
     /**
- * Publishes the bundled schemas that the log lacks.
- * @return the number of schemas that were missing
- * @throws RegistryUnavailableException if the brokers do not respond
- */
+     * Publishes the bundled schemas that the log lacks.
+     *
+     * @return the number of schemas that were missing
+     * @throws RegistryUnavailableException if the brokers do not respond
+     */
     public synchronized int publish(SchemaBundle bundle) {
         read();
         List<Schema> missing =

@@ -1,11 +1,5 @@
 package io.cyxcloud.events.log;
 
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -13,13 +7,21 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
 /**
- * Finds single committed records by offset or by time. Blocking and not thread-safe. Methods throw {@link KafkaException} if no broker responds within seconds or an offset is not in the log.
+ * Finds single committed records by offset or by time. Blocking and not thread-safe. Methods throw
+ * {@link KafkaException} if no broker responds within seconds or an offset is not in the log.
  */
 public final class RecordLookup implements AutoCloseable {
     /**
- * A timestamp more than this far ahead of the caller's clock is attributed to a wrong clock.
- */
+     * A timestamp more than this far ahead of the caller's clock is attributed to a wrong clock.
+     */
     public static final long FUTURE_MS = 3_600_000;
 
     private static final Duration POLL_MAX = Duration.ofMillis(50);
@@ -104,8 +106,10 @@ public final class RecordLookup implements AutoCloseable {
     }
 
     /**
- * Like {@link Consumer#offsetsForTimes}, corrected by {@link #firstSince} if the requested time is within the last {@link #FUTURE_MS}. A query for an older time may need every record, so it is not corrected. Partitions without a result are absent.
- */
+     * Like {@link Consumer#offsetsForTimes}, corrected by {@link #firstSince} if the requested time
+     * is within the last {@link #FUTURE_MS}. A query for an older time may need every record, so it
+     * is not corrected. Partitions without a result are absent.
+     */
     static Map<TopicPartition, Long> offsetsForTimes(
             KafkaAccess kafka, Consumer<?, ?> consumer, Map<TopicPartition, Long> times) {
         long nowMs = System.currentTimeMillis();

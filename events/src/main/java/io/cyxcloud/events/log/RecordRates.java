@@ -1,17 +1,21 @@
 package io.cyxcloud.events.log;
 
 import io.cyxcloud.events.topic.Topic;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
+
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
 /**
- * Computes recent record rates from topic offsets, with two broker requests regardless of volume. Rates of transactional topics include transaction markers; other rates are exact. Not thread-safe.
+ * Computes recent record rates from topic offsets, with two broker requests regardless of volume.
+ * Rates of transactional topics include transaction markers; other rates are exact. Not
+ * thread-safe.
  */
 public final class RecordRates implements AutoCloseable {
     private static final int REQUEST_TIMEOUT_MS = 5_000;
@@ -53,17 +57,19 @@ public final class RecordRates implements AutoCloseable {
     }
 
     /**
- * Returns the records per second of each topic.
- * @param nowMs Unix ms
- * @param window length of the averaging window, which ends at {@code nowMs}
- * @throws LogUnavailableException if no broker responds within seconds
- */
+     * Returns the records per second of each topic.
+     *
+     * @param nowMs Unix ms
+     * @param window length of the averaging window, which ends at {@code nowMs}
+     * @throws LogUnavailableException if no broker responds within seconds
+     */
     public Map<Topic<?>, Double> perSecond(long nowMs, Duration window) {
         List<TopicPartition> all = partitions.values().stream().flatMap(List::stream).toList();
         Map<TopicPartition, Long> times = new HashMap<>();
         all.forEach(partition -> times.put(partition, nowMs - window.toMillis()));
         try {
-            Map<TopicPartition, Long> startOffsets = RecordLookup.offsetsForTimes(kafka, consumer, times);
+            Map<TopicPartition, Long> startOffsets =
+                    RecordLookup.offsetsForTimes(kafka, consumer, times);
             Map<TopicPartition, Long> endOffsets = consumer.endOffsets(all);
             Map<Topic<?>, Double> rates = new HashMap<>();
             partitions.forEach((topic, of) -> {

@@ -1,10 +1,7 @@
 package io.cyxcloud.events.log;
 
 import io.cyxcloud.events.topic.Topic;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.OptionalLong;
+
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
@@ -12,8 +9,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+
 /**
- * Looks up the timestamp of a record. Each lookup opens a new connection, so use it only for interactive requests. Thread-safe.
+ * Looks up the timestamp of a record. Each lookup opens a new connection, so use it only for
+ * interactive requests. Thread-safe.
  */
 public final class RecordTimes {
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
@@ -25,10 +28,11 @@ public final class RecordTimes {
     }
 
     /**
- * Returns the timestamp of the record at a position.
- * @return Unix ms; empty if there is no record at that position
- * @throws LogUnavailableException if no broker responds within seconds
- */
+     * Returns the timestamp of the record at a position.
+     *
+     * @return Unix ms; empty if there is no record at that position
+     * @throws LogUnavailableException if no broker responds within seconds
+     */
     public OptionalLong find(Topic<?> topic, LogPosition position) {
         TopicPartition partition = new TopicPartition(topic.name(), position.partition());
         try (KafkaConsumer<byte[], byte[]> consumer = consumer()) {

@@ -1,19 +1,21 @@
 package io.cyxcloud.events.log;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Exponential backoff for restarting a failed component. The first few restarts are immediate, so a transient failure costs no time. The delay then doubles up to {@link #DELAY_MAX}, so a persistent failure such as a full disk does not keep a core busy. The backoff resets {@link #RESET_AFTER} after the last delay ended. Thread-safe.
+ * Exponential backoff for restarting a failed component. The first few restarts are immediate, so a
+ * transient failure costs no time. The delay then doubles up to {@link #DELAY_MAX}, so a persistent
+ * failure such as a full disk does not keep a core busy. The backoff resets {@link #RESET_AFTER}
+ * after the last delay ended. Thread-safe.
  */
 public final class RestartBackoff implements AutoCloseable {
-    /**
- * Number of consecutive failures that are retried without a delay.
- */
+    /** Number of consecutive failures that are retried without a delay. */
     static final int IMMEDIATE_RESTARTS = 3;
 
     static final Duration DELAY_MIN = Duration.ofMillis(250);
@@ -30,9 +32,10 @@ public final class RestartBackoff implements AutoCloseable {
     private long lastRestartNs;
 
     /**
- * Creates a backoff.
- * @param name component name for log messages
- */
+     * Creates a backoff.
+     *
+     * @param name component name for log messages
+     */
     public RestartBackoff(String name) {
         this(name, System::nanoTime);
     }
@@ -42,9 +45,7 @@ public final class RestartBackoff implements AutoCloseable {
         this.nanoTime = nanoTime;
     }
 
-    /**
- * Logs the failure and blocks the calling thread for the next delay.
- */
+    /** Logs the failure and blocks the calling thread for the next delay. */
     public void backoff(Throwable failure) {
         Duration delay = nextDelay();
         LOG.error(
@@ -59,9 +60,7 @@ public final class RestartBackoff implements AutoCloseable {
         }
     }
 
-    /**
- * Records a failure and returns the delay before the restart.
- */
+    /** Records a failure and returns the delay before the restart. */
     synchronized Duration nextDelay() {
         long nowNs = nanoTime.getAsLong();
         if (failures > 0 && nowNs - lastRestartNs >= RESET_AFTER.toNanos()) {
@@ -82,9 +81,7 @@ public final class RestartBackoff implements AutoCloseable {
         return delay.compareTo(DELAY_MAX) < 0 ? delay : DELAY_MAX;
     }
 
-    /**
- * Ends all current waits and makes future waits return immediately.
- */
+    /** Ends all current waits and makes future waits return immediately. */
     @Override
     public void close() {
         closed.countDown();

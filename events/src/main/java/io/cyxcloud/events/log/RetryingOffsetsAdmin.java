@@ -1,7 +1,5 @@
 package io.cyxcloud.events.log;
 
-import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.ForwardingAdmin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
@@ -10,15 +8,18 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.metrics.KafkaMetric;
 
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+
 /**
  * An admin client that retries offset lookups with short timeouts. Thread-safe.
- * 
- * <p>Kafka's admin client caches a partition's leader until a call fails, and waits a minute for a leader that has left the cluster. Kafka Streams looks up changelog end offsets in each rebalance and before each restore, which is exactly when a broker has been lost.
+ *
+ * <p>Kafka's admin client caches a partition's leader until a call fails, and waits a minute for a
+ * leader that has left the cluster. Kafka Streams looks up changelog end offsets in each rebalance
+ * and before each restore, which is exactly when a broker has been lost.
  */
 final class RetryingOffsetsAdmin extends ForwardingAdmin {
-    /**
- * Attempt n gets n times this timeout. The total is close to Kafka's default of one minute.
- */
+    /** Attempt n gets n times this timeout. The total is close to Kafka's default of one minute. */
     private static final int FIRST_ATTEMPT_MS = 1_000;
 
     private static final int ATTEMPTS_MAX = 10;
@@ -27,9 +28,7 @@ final class RetryingOffsetsAdmin extends ForwardingAdmin {
         super(config);
     }
 
-    /**
- * Blocks until the result is available. Kafka Streams would wait for it next anyway.
- */
+    /** Blocks until the result is available. Kafka Streams would wait for it next anyway. */
     @Override
     public ListOffsetsResult listOffsets(
             Map<TopicPartition, OffsetSpec> specs, ListOffsetsOptions options) {

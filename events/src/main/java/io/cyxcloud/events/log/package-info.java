@@ -1,4 +1,4 @@
-/** Kafka clients for the topics of the catalogue: append, and read from a position on. */
+/** Kafka clients that append to and read from the event log. */
 @NullMarked
 package io.cyxcloud.events.log;
 

@@ -1,4 +1,4 @@
-/** Bounds on what a process remembers. */
+/** Size-bounded collections. */
 @NullMarked
 package io.cyxcloud.events.memory;
 

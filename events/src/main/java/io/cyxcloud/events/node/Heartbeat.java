@@ -6,20 +6,26 @@ import io.cyxcloud.events.value.NodeLocation;
 
 /**
  * The liveness and status report that each storage node sends once a second.
+ *
  * @param sequence heartbeat counter, which restarts at 1 with the node process
  * @param startedMs start time of the node process, Unix ms
  * @param degradedReason why a disk is unhealthy; empty if all disks are healthy
  * @param softwareVersion version of the node's software
  * @param failedReason why the node cannot write at all; empty while it can
- * @param readP99Us 99th percentile disk read latency since the last heartbeat, in microseconds; 0 without reads
- * @param writeP99Us 99th percentile durable write latency since the last heartbeat, in microseconds; 0 without writes
+ * @param readP99Us 99th percentile disk read latency since the last heartbeat, in microseconds; 0
+ *     without reads
+ * @param writeP99Us 99th percentile durable write latency since the last heartbeat, in
+ *     microseconds; 0 without writes
  * @param scrubPermille progress of the current scrub pass, 0 to 1,000
  * @param corruptCount corrupt shards that scrubbing has found since the node started
- * @param liveBytes the part of {@code usedBytes} that belongs to undeleted shards; -1 in records from older software
+ * @param liveBytes the part of {@code usedBytes} that belongs to undeleted shards; -1 in records
+ *     from older software
  * @param gatewayReadCount gateway reads served since the last heartbeat
- * @param gatewayReadP99Us 99th percentile latency of gateway reads on the node, including queueing, in microseconds; 0 without reads
+ * @param gatewayReadP99Us 99th percentile latency of gateway reads on the node, including queueing,
+ *     in microseconds; 0 without reads
  * @param gatewayReadBytes bytes returned to gateways since the last heartbeat
- * @param availableBytes bytes that the node can still store, limited by its capacity and its file system; -1 if unknown
+ * @param availableBytes bytes that the node can still store, limited by its capacity and its file
+ *     system; -1 if unknown
  */
 public record Heartbeat(
         NodeId node,
@@ -43,9 +49,7 @@ public record Heartbeat(
         long gatewayReadP99Us,
         long gatewayReadBytes,
         long availableBytes) {
-    /**
- * Creates a heartbeat for a node with no deleted shards and no gateway reads.
- */
+    /** Creates a heartbeat for a node with no deleted shards and no gateway reads. */
     public Heartbeat(
             NodeId node,
             NodeLocation location,
@@ -87,23 +91,17 @@ public record Heartbeat(
                 -1);
     }
 
-    /**
- * Returns whether the node has no space for new shards.
- */
+    /** Returns whether the node has no space for new shards. */
     public boolean isFull() {
         return availableBytes == 0;
     }
 
-    /**
- * Returns the node's effective capacity, which its file system may limit.
- */
+    /** Returns the node's effective capacity, which its file system may limit. */
     public long usableBytes() {
         return availableBytes < 0 ? capacityBytes : usedBytes + availableBytes;
     }
 
-    /**
- * Returns the used bytes without deleted shards. Use this to judge how full the node is.
- */
+    /** Returns the used bytes without deleted shards. Use this to judge how full the node is. */
     public long retainedBytes() {
         return liveBytes < 0 ? usedBytes : liveBytes;
     }

@@ -2,18 +2,22 @@ package io.cyxcloud.events.node;
 
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
+
 import java.util.List;
 
 /**
- * Commands of {@code cyx.node-commands}, addressed to storage nodes. They are idempotent and may be resent.
+ * Commands of {@code cyx.node-commands}, addressed to storage nodes. They are idempotent and may be
+ * resent.
  */
 public sealed interface NodeCommand {
     NodeId node();
 
     /**
- * Deletes shards of released chunks, or retired copies. The node publishes ShardDeleted for each shard, even one that it does not have.
- * @param shards the shards to delete, 1 to 1,000
- */
+     * Deletes shards of released chunks, or retired copies. The node publishes ShardDeleted for
+     * each shard, even one that it does not have.
+     *
+     * @param shards the shards to delete, 1 to 1,000
+     */
     record DeleteShards(NodeId node, List<ShardId> shards, long atMs) implements NodeCommand {
         public static final int SHARDS_MAX = 1_000;
 

@@ -1,4 +1,4 @@
-/** Events of storage nodes: heartbeats, membership, the cluster map. */
+/** Heartbeats, membership events and commands for storage nodes. */
 @NullMarked
 package io.cyxcloud.events.node;
 

@@ -3,9 +3,7 @@ package io.cyxcloud.events.notification;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * S3 event notification types, including the wildcard groups.
- */
+/** S3 event notification types, including the wildcard groups. */
 public enum EventType {
     OBJECT_CREATED("ObjectCreated:*"),
     OBJECT_CREATED_PUT("ObjectCreated:Put"),
@@ -29,23 +27,17 @@ public enum EventType {
         this.text = text;
     }
 
-    /**
- * Returns the name used in notifications.
- */
+    /** Returns the name used in notifications. */
     public String text() {
         return text;
     }
 
-    /**
- * Returns the type whose {@link #text} is the given name.
- */
+    /** Returns the type whose {@link #text} is the given name. */
     public static Optional<EventType> of(String text) {
         return Stream.of(values()).filter(type -> type.text.equals(text)).findFirst();
     }
 
-    /**
- * Returns whether this type is {@code other} or a wildcard that includes it.
- */
+    /** Returns whether this type is {@code other} or a wildcard that includes it. */
     public boolean covers(EventType other) {
         return this == other
                 || (text.endsWith("*")

@@ -1,10 +1,12 @@
 package io.cyxcloud.events.notification;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /**
  * Routes matching object events to a notification target.
+ *
  * @param id rule id, unique within the bucket
  * @param arn target ARN as submitted; its last part is the target name
  * @param events event types to match; at least one
@@ -21,9 +23,7 @@ public record NotificationRule(
         events = List.copyOf(events);
     }
 
-    /**
- * Returns the target name, as configured by the operator.
- */
+    /** Returns the target name, as configured by the operator. */
     public String target() {
         return arn.substring(arn.lastIndexOf(':') + 1);
     }
@@ -34,14 +34,13 @@ public record NotificationRule(
                 && (suffix == null || key.endsWith(suffix));
     }
 
-    /**
- * Returns whether both rules can match the same event for the same key.
- */
+    /** Returns whether both rules can match the same event for the same key. */
     public boolean overlaps(NotificationRule other) {
         return events.stream()
                         .anyMatch(mine ->
                                 other.events.stream()
-                                        .anyMatch(theirs -> mine.covers(theirs) || theirs.covers(mine)))
+                                        .anyMatch(theirs ->
+                                                mine.covers(theirs) || theirs.covers(mine)))
                 && (hasPrefix(prefix, other.prefix) || hasPrefix(other.prefix, prefix))
                 && (hasSuffix(suffix, other.suffix) || hasSuffix(other.suffix, suffix));
     }

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One S3 event notification for one target.
+ *
  * @param target target name, as configured by the operator
  * @param rule id of the notification rule that matched
  * @param event event type; never a wildcard

@@ -1,4 +1,4 @@
-/** What others are told of objects: which targets a bucket names, and each thing they are told. */
+/** S3 event notifications and the bucket rules that select them. */
 @NullMarked
 package io.cyxcloud.events.notification;
 

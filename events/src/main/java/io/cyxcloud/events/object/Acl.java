@@ -4,6 +4,7 @@ import java.util.List;
 
 /**
  * The ACL of an object version or a multipart upload.
+ *
  * @param owner owner id of the writer, or of the account that was given ownership
  * @param grants the grants, including the owner's own; at most 100
  */
@@ -20,9 +21,7 @@ public record Acl(String owner, List<Grant> grants) {
         }
     }
 
-    /**
- * Returns a private ACL, which grants full control to the owner only.
- */
+    /** Returns a private ACL, which grants full control to the owner only. */
     public static Acl ofOwner(String owner) {
         return new Acl(owner, List.of(new Grant(owner, Permission.FULL_CONTROL)));
     }

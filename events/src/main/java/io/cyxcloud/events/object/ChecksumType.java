@@ -1,15 +1,9 @@
 package io.cyxcloud.events.object;
 
-/**
- * How the checksum of a multipart object is computed.
- */
+/** How the checksum of a multipart object is computed. */
 public enum ChecksumType {
-    /**
- * Over the object's bytes, as for a single PUT.
- */
+    /** Over the object's bytes, as for a single PUT. */
     FULL_OBJECT,
-    /**
- * Over the concatenated part checksums.
- */
+    /** Over the concatenated part checksums. */
     COMPOSITE
 }

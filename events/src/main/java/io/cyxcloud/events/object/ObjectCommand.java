@@ -6,15 +6,20 @@ import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
-import java.util.List;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+import java.util.Map;
+
 /**
- * Commands of {@code cyx.object-commands}. A command for a key goes to that key's partition. A command for a bucket, such as fencing or a rules change, goes to every partition. Times are Unix ms from the sender's clock.
+ * Commands of {@code cyx.object-commands}. A command for a key goes to that key's partition. A
+ * command for a bucket, such as fencing or a rules change, goes to every partition. Times are Unix
+ * ms from the sender's clock.
  */
 public sealed interface ObjectCommand {
     CommandId commandId();
@@ -30,9 +35,11 @@ public sealed interface ObjectCommand {
     }
 
     /**
- * Writes an object version.
- * @param restoredFromMs for a point-in-time restore, the log time of the version whose data is reused, Unix ms; 0 for new data
- */
+     * Writes an object version.
+     *
+     * @param restoredFromMs for a point-in-time restore, the log time of the version whose data is
+     *     reused, Unix ms; 0 for new data
+     */
     record CommitObject(
             CommandId commandId,
             BucketId bucket,
@@ -42,9 +49,7 @@ public sealed interface ObjectCommand {
             WriteMethod method,
             long restoredFromMs)
             implements ForKey {
-        /**
- * Creates a commit of new data.
- */
+        /** Creates a commit of new data. */
         public CommitObject(
                 CommandId commandId,
                 BucketId bucket,
@@ -55,9 +60,7 @@ public sealed interface ObjectCommand {
             this(commandId, bucket, key, version, condition, method, 0);
         }
 
-        /**
- * Creates a commit for PutObject, or for a write that is not an S3 operation.
- */
+        /** Creates a commit for PutObject, or for a write that is not an S3 operation. */
         public CommitObject(
                 CommandId commandId,
                 BucketId bucket,
@@ -70,17 +73,17 @@ public sealed interface ObjectCommand {
 
     /** Commands about one version of a key. */
     sealed interface ForVersion extends ForKey {
-        /**
- * Returns the target version; null for the current version.
- */
+        /** Returns the target version; null for the current version. */
         @Nullable VersionName version();
     }
 
     /**
- * Deletes an object or a version. In a versioned bucket, a delete without a version creates a delete marker whose id is the command id.
- * @param condition precondition on the specified version, or on the current one
- * @param bypassGovernance whether to bypass a governance-mode retention
- */
+     * Deletes an object or a version. In a versioned bucket, a delete without a version creates a
+     * delete marker whose id is the command id.
+     *
+     * @param condition precondition on the specified version, or on the current one
+     * @param bypassGovernance whether to bypass a governance-mode retention
+     */
     record DeleteObject(
             CommandId commandId,
             BucketId bucket,
@@ -90,9 +93,7 @@ public sealed interface ObjectCommand {
             @Nullable VersionName version,
             boolean bypassGovernance)
             implements ForVersion {
-        /**
- * Creates a delete that specifies no version.
- */
+        /** Creates a delete that specifies no version. */
         public DeleteObject(
                 CommandId commandId,
                 BucketId bucket,
@@ -104,11 +105,14 @@ public sealed interface ObjectCommand {
     }
 
     /**
- * Erases data keys from both current state and history, so that not even a point-in-time read can return the data.
- * @param version the version to erase, existing or deleted; null for every version ever written under the key
- * @param requestedBy the requester, for auditing
- * @param bypassGovernance whether to bypass a governance-mode retention
- */
+     * Erases data keys from both current state and history, so that not even a point-in-time read
+     * can return the data.
+     *
+     * @param version the version to erase, existing or deleted; null for every version ever written
+     *     under the key
+     * @param requestedBy the requester, for auditing
+     * @param bypassGovernance whether to bypass a governance-mode retention
+     */
     record EraseObject(
             CommandId commandId,
             BucketId bucket,
@@ -119,9 +123,10 @@ public sealed interface ObjectCommand {
             implements ForVersion {}
 
     /**
- * Replaces the tags of a version.
- * @param tags the new tags, at most 10; empty to remove all tags
- */
+     * Replaces the tags of a version.
+     *
+     * @param tags the new tags, at most 10; empty to remove all tags
+     */
     record TagObject(
             CommandId commandId,
             BucketId bucket,
@@ -138,10 +143,11 @@ public sealed interface ObjectCommand {
     }
 
     /**
- * Sets or removes the retention of a version.
- * @param retention the new retention; null to remove it
- * @param bypassGovernance whether a governance-mode retention may be shortened
- */
+     * Sets or removes the retention of a version.
+     *
+     * @param retention the new retention; null to remove it
+     * @param bypassGovernance whether a governance-mode retention may be shortened
+     */
     record SetObjectRetention(
             CommandId commandId,
             BucketId bucket,
@@ -152,9 +158,7 @@ public sealed interface ObjectCommand {
             long atMs)
             implements ForVersion {}
 
-    /**
- * Sets or removes the legal hold on a version.
- */
+    /** Sets or removes the legal hold on a version. */
     record SetObjectLegalHold(
             CommandId commandId,
             BucketId bucket,
@@ -165,10 +169,12 @@ public sealed interface ObjectCommand {
             implements ForVersion {}
 
     /**
- * Replaces the ACL of a version.
- * @param expectedVersion id that the version must have, because the authorization does not extend to a version written later
- * @param acl the new ACL; null for access by the bucket owner only
- */
+     * Replaces the ACL of a version.
+     *
+     * @param expectedVersion id that the version must have, because the authorization does not
+     *     extend to a version written later
+     * @param acl the new ACL; null for access by the bucket owner only
+     */
     record SetObjectAcl(
             CommandId commandId,
             BucketId bucket,
@@ -193,9 +199,10 @@ public sealed interface ObjectCommand {
             implements ForKey {}
 
     /**
- * Completes a multipart upload by assembling its parts into an object.
- * @param checksum object checksum that the client expects, in Base64; null if unspecified
- */
+     * Completes a multipart upload by assembling its parts into an object.
+     *
+     * @param checksum object checksum that the client expects, in Base64; null if unspecified
+     */
     record CompleteUpload(
             CommandId commandId,
             BucketId bucket,
@@ -216,29 +223,34 @@ public sealed interface ObjectCommand {
             implements ForKey {}
 
     /**
- * Expires a version if the partition's lifecycle rules make it due at the current log time. The partition checks this itself, so the sender may be wrong.
- * @param version a noncurrent version; null for the current version
- */
+     * Expires a version if the partition's lifecycle rules make it due at the current log time. The
+     * partition checks this itself, so the sender may be wrong.
+     *
+     * @param version a noncurrent version; null for the current version
+     */
     record ExpireVersion(
             CommandId commandId, BucketId bucket, String key, @Nullable VersionName version)
             implements ForVersion {}
 
     /**
- * Aborts a multipart upload if the partition's lifecycle rules make it due at the current log time.
- */
+     * Aborts a multipart upload if the partition's lifecycle rules make it due at the current log
+     * time.
+     */
     record ExpireUpload(CommandId commandId, BucketId bucket, String key, UploadId upload)
             implements ForKey {}
 
     /**
- * Fences the bucket in this partition, so that new writes are rejected. The reply reports whether the bucket is empty there.
- */
+     * Fences the bucket in this partition, so that new writes are rejected. The reply reports
+     * whether the bucket is empty there.
+     */
     record FenceBucket(CommandId commandId, BucketId bucket, DeletionId deletion)
             implements ForBucket {}
 
     /**
- * Delivers a bucket's rules to this partition. The highest revision wins.
- * @param lifecycle lifecycle configuration; null for none
- */
+     * Delivers a bucket's rules to this partition. The highest revision wins.
+     *
+     * @param lifecycle lifecycle configuration; null for none
+     */
     record ApplyBucketRules(
             CommandId commandId,
             BucketId bucket,
@@ -246,26 +258,26 @@ public sealed interface ObjectCommand {
             @Nullable Lifecycle lifecycle,
             @Nullable BucketNotifications notifications)
             implements ForBucket {
-        /**
- * Creates the command without lifecycle or notification configuration.
- */
+        /** Creates the command without lifecycle or notification configuration. */
         public ApplyBucketRules(CommandId commandId, BucketId bucket, BucketRules rules) {
             this(commandId, bucket, rules, null, null);
         }
     }
 
-    /**
- * Removes the fence if this deletion attempt set it.
- */
+    /** Removes the fence if this deletion attempt set it. */
     record UnfenceBucket(CommandId commandId, BucketId bucket, DeletionId deletion)
             implements ForBucket {}
 
     /**
- * Discards all but the most recent history of the partition, so that the shards of objects deleted or overwritten earlier are deleted immediately. Existing versions are not affected, and history accumulates again afterwards.
- * @param keepMs history to keep, in ms before the log time of this command; not negative
- * @param requestedBy the requester, for auditing
- */
-    record TrimHistory(CommandId commandId, long keepMs, String requestedBy) implements ObjectCommand {
+     * Discards all but the most recent history of the partition, so that the shards of objects
+     * deleted or overwritten earlier are deleted immediately. Existing versions are not affected,
+     * and history accumulates again afterwards.
+     *
+     * @param keepMs history to keep, in ms before the log time of this command; not negative
+     * @param requestedBy the requester, for auditing
+     */
+    record TrimHistory(CommandId commandId, long keepMs, String requestedBy)
+            implements ObjectCommand {
         public TrimHistory {
             if (keepMs < 0) {
                 throw new IllegalArgumentException("keepMs " + keepMs + ": expected at least 0");
@@ -274,13 +286,16 @@ public sealed interface ObjectCommand {
     }
 
     /**
- * Advances the log time of an idle partition through its broker timestamp. Has no other effect.
- */
+     * Advances the log time of an idle partition through its broker timestamp. Has no other effect.
+     */
     record IdleTick(CommandId commandId) implements ObjectCommand {}
 
     /**
- * Confirms that the brokers' clock is correct although it is far from log time, which then jumps to it. Has no effect unless the broker's timestamp on this command agrees with {@code timeMs}.
- * @param timeMs the sender's clock, Unix ms
- */
+     * Confirms that the brokers' clock is correct although it is far from log time, which then
+     * jumps to it. Has no effect unless the broker's timestamp on this command agrees with {@code
+     * timeMs}.
+     *
+     * @param timeMs the sender's clock, Unix ms
+     */
     record ConfirmTime(CommandId commandId, long timeMs) implements ObjectCommand {}
 }

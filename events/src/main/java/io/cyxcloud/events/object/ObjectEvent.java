@@ -6,24 +6,31 @@ import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
-import java.util.List;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+import java.util.Map;
+
 /**
- * Events of {@code cyx.object-events}. The state of an object partition is the fold of these events.
+ * Events of {@code cyx.object-events}. The state of an object partition is the fold of these
+ * events.
  */
 public sealed interface ObjectEvent {
     BucketId bucket();
 
     /**
- * A new version became current. A null version permanently replaces the key's previous null version. Any other current version becomes noncurrent.
- * @param fromUpload the multipart upload that created the version; null if none
- * @param sequence orders the versions of a key, higher is newer; 0 if the bucket was never versioned
- * @param nullVersion whether this is S3's null version
- */
+     * A new version became current. A null version permanently replaces the key's previous null
+     * version. Any other current version becomes noncurrent.
+     *
+     * @param fromUpload the multipart upload that created the version; null if none
+     * @param sequence orders the versions of a key, higher is newer; 0 if the bucket was never
+     *     versioned
+     * @param nullVersion whether this is S3's null version
+     */
     record ObjectCommitted(
             CommandId commandId,
             BucketId bucket,
@@ -33,9 +40,7 @@ public sealed interface ObjectEvent {
             long sequence,
             boolean nullVersion)
             implements ObjectEvent {
-        /**
- * Creates the event for a bucket that was never versioned.
- */
+        /** Creates the event for a bucket that was never versioned. */
         public ObjectCommitted(
                 CommandId commandId,
                 BucketId bucket,
@@ -47,8 +52,9 @@ public sealed interface ObjectEvent {
     }
 
     /**
- * A delete marker became the current version. As a null version, it permanently replaces the key's previous null version.
- */
+     * A delete marker became the current version. As a null version, it permanently replaces the
+     * key's previous null version.
+     */
     record DeleteMarkerCreated(
             CommandId commandId,
             BucketId bucket,
@@ -60,24 +66,26 @@ public sealed interface ObjectEvent {
             implements ObjectEvent {}
 
     /**
- * An object version or a delete marker was permanently deleted. The newest remaining version is current.
- */
+     * An object version or a delete marker was permanently deleted. The newest remaining version is
+     * current.
+     */
     record ObjectDeleted(BucketId bucket, String key, VersionId version, long atMs, long sequence)
             implements ObjectEvent {
-        /**
- * Creates the event for a bucket that was never versioned.
- */
+        /** Creates the event for a bucket that was never versioned. */
         public ObjectDeleted(BucketId bucket, String key, VersionId version, long atMs) {
             this(bucket, key, version, atMs, 0);
         }
     }
 
     /**
- * The data keys of these versions were erased from all metadata, including history. Versions that still existed are deleted by separate events.
- * @param requestedBy the requester, for auditing
- * @param atMs log time of the command, Unix ms
- */
-    record ObjectErased(BucketId bucket, String key, List<VersionId> versions, String requestedBy, long atMs)
+     * The data keys of these versions were erased from all metadata, including history. Versions
+     * that still existed are deleted by separate events.
+     *
+     * @param requestedBy the requester, for auditing
+     * @param atMs log time of the command, Unix ms
+     */
+    record ObjectErased(
+            BucketId bucket, String key, List<VersionId> versions, String requestedBy, long atMs)
             implements ObjectEvent {
         public ObjectErased {
             versions = List.copyOf(versions);
@@ -116,9 +124,10 @@ public sealed interface ObjectEvent {
             implements ObjectEvent {}
 
     /**
- * The ACL of a version was replaced.
- * @param acl the new ACL; null for access by the bucket owner only
- */
+     * The ACL of a version was replaced.
+     *
+     * @param acl the new ACL; null for access by the bucket owner only
+     */
     record ObjectAclSet(
             BucketId bucket,
             String key,
@@ -140,9 +149,7 @@ public sealed interface ObjectEvent {
     record PartCommitted(BucketId bucket, String key, UploadId upload, UploadPart part)
             implements ObjectEvent {}
 
-    /**
- * A multipart upload completed, and its parts now belong to the given version.
- */
+    /** A multipart upload completed, and its parts now belong to the given version. */
     record UploadCompleted(
             BucketId bucket, String key, UploadId upload, VersionId version, long atMs)
             implements ObjectEvent {}
@@ -156,19 +163,18 @@ public sealed interface ObjectEvent {
     record BucketUnfenced(BucketId bucket, DeletionId deletion) implements ObjectEvent {}
 
     /**
- * This partition applied new rules for the bucket.
- * @param lifecycle lifecycle configuration; null for none
- * @param notifications notification configuration; null for none
- */
+     * This partition applied new rules for the bucket.
+     *
+     * @param lifecycle lifecycle configuration; null for none
+     * @param notifications notification configuration; null for none
+     */
     record BucketRulesApplied(
             BucketId bucket,
             BucketRules rules,
             @Nullable Lifecycle lifecycle,
             @Nullable BucketNotifications notifications)
             implements ObjectEvent {
-        /**
- * Creates the event without lifecycle or notification configuration.
- */
+        /** Creates the event without lifecycle or notification configuration. */
         public BucketRulesApplied(BucketId bucket, BucketRules rules) {
             this(bucket, rules, null, null);
         }

@@ -1,10 +1,15 @@
 package io.cyxcloud.events.object;
 
-import java.util.Map;
+import io.cyxcloud.events.value.Retention;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.Map;
+
 /**
- * The attributes that CreateMultipartUpload sets for the object that CompleteMultipartUpload creates.
+ * The attributes that CreateMultipartUpload sets for the object that CompleteMultipartUpload
+ * creates.
+ *
  * @param checksum checksum algorithm and type of the object; null for none
  * @param tags object tags, at most 10
  * @param retention object lock retention; null for the bucket's default
@@ -28,9 +33,7 @@ public record ObjectTemplate(
         tags = Map.copyOf(tags);
     }
 
-    /**
- * Creates a template without tags, retention, legal hold, ACL or custom encryption.
- */
+    /** Creates a template without tags, retention, legal hold, ACL or custom encryption. */
     public ObjectTemplate(
             String storageClass,
             Map<String, String> headers,

@@ -1,14 +1,19 @@
 package io.cyxcloud.events.object;
 
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.VersionId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Base64;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One version of an object, as written by a commit.
- * @param etag ETag without quotes: the MD5 in hex, or for a multipart object the MD5 of the part MD5s, a hyphen and the part count
+ *
+ * @param etag ETag without quotes: the MD5 in hex, or for a multipart object the MD5 of the part
+ *     MD5s, a hyphen and the part count
  * @param modifiedMs modification time from the gateway's clock, Unix ms
  * @param headers stored HTTP headers such as content-type and cache-control, by lower-case name
  * @param userMetadata user metadata by lower-case name, without the {@code x-amz-meta-} prefix
@@ -18,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param legalHold whether a legal hold prevents deletion
  * @param acl owner and grants; null for access by the bucket owner only
  * @param encryption the key that wraps the data keys; null for the cluster's default key
- * @param partChecksums concatenated part checksums of a multipart object, using the algorithm in {@code checksums}; empty if unknown
+ * @param partChecksums concatenated part checksums of a multipart object, using the algorithm in
+ *     {@code checksums}; empty if unknown
  */
 public record ObjectVersion(
         VersionId id,
@@ -47,9 +53,7 @@ public record ObjectVersion(
         }
     }
 
-    /**
- * Creates a version without tags, retention, legal hold, ACL or custom encryption.
- */
+    /** Creates a version without tags, retention, legal hold, ACL or custom encryption. */
     public ObjectVersion(
             VersionId id,
             long sizeBytes,
@@ -78,9 +82,7 @@ public record ObjectVersion(
                 Bytes.EMPTY);
     }
 
-    /**
- * Returns the Base64 checksum of the part at a zero-based index, or null if it is unknown.
- */
+    /** Returns the Base64 checksum of the part at a zero-based index, or null if it is unknown. */
     public @Nullable String partChecksum(int index) {
         if (partChecksums.size() == 0 || !(body instanceof ObjectBody.Streamed streamed)) {
             return null;

@@ -1,8 +1,6 @@
 package io.cyxcloud.events.object;
 
-/**
- * S3 ACL permissions.
- */
+/** S3 ACL permissions. */
 public enum Permission {
     READ,
     WRITE,
@@ -10,9 +8,7 @@ public enum Permission {
     WRITE_ACP,
     FULL_CONTROL;
 
-    /**
- * Returns whether this permission includes {@code other}.
- */
+    /** Returns whether this permission includes {@code other}. */
     public boolean covers(Permission other) {
         return this == FULL_CONTROL || this == other;
     }

@@ -6,7 +6,9 @@ import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.WrappedKey;
 
 /**
- * The description of a stream that is embedded in each of its chunks. Together with the length of the last chunk, it is enough to recover the object after metadata is lost.
+ * The description of a stream that is embedded in each of its chunks. Together with the length of
+ * the last chunk, it is enough to recover the object after metadata is lost.
+ *
  * @param key the stream's wrapped data key
  * @param chunkSizeBytes plaintext size of the first chunks, as in {@link StreamManifest}
  * @param chunkSizeBytesMax largest chunk size, as in {@link StreamManifest}
@@ -20,11 +22,13 @@ public record StreamLabel(
         int chunkSizeBytesMax,
         long atMs) {
     /**
- * Reconstructs the manifest that was committed for the stream.
- * @param lastChunk index of the stream's last chunk
- * @param lastChunkBytes plaintext size of that chunk
- * @throws IllegalArgumentException if the last chunk is inconsistent with the label's chunk sizes
- */
+     * Reconstructs the manifest that was committed for the stream.
+     *
+     * @param lastChunk index of the stream's last chunk
+     * @param lastChunkBytes plaintext size of that chunk
+     * @throws IllegalArgumentException if the last chunk is inconsistent with the label's chunk
+     *     sizes
+     */
     public StreamManifest manifest(StreamId stream, int lastChunk, int lastChunkBytes) {
         long before = new ChunkSizes(chunkSizeBytes, chunkSizeBytesMax).startBytes(lastChunk);
         return new StreamManifest(

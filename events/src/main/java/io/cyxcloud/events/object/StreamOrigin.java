@@ -1,11 +1,14 @@
 package io.cyxcloud.events.object;
 
 import io.cyxcloud.events.value.UploadId;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
 
 /**
  * The object or part that a stream was written for, as known before its first byte.
+ *
  * @param bucket bucket name
  * @param upload the multipart upload that the part belongs to; null for a simple object
  * @param partNumber part number; 0 for a simple object
@@ -25,13 +28,12 @@ public record StreamOrigin(
         userMetadata = Map.copyOf(userMetadata);
         tags = Map.copyOf(tags);
         if ((upload == null) != (partNumber == 0)) {
-            throw new IllegalArgumentException("part number " + partNumber + " is invalid for upload " + upload);
+            throw new IllegalArgumentException(
+                    "part number " + partNumber + " is invalid for upload " + upload);
         }
     }
 
-    /**
- * Returns the origin of a part, which inherits its attributes from the upload's template.
- */
+    /** Returns the origin of a part, which inherits its attributes from the upload's template. */
     public static StreamOrigin ofPart(
             String bucket, String key, UploadId upload, int partNumber, ObjectTemplate template) {
         return new StreamOrigin(

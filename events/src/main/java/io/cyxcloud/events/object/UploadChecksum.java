@@ -4,6 +4,7 @@ import java.util.Set;
 
 /**
  * The checksum algorithm and type of a multipart upload's parts and of the resulting object.
+ *
  * @param algorithm CRC32, CRC32C, CRC64NVME, SHA1 or SHA256
  */
 public record UploadChecksum(String algorithm, ChecksumType type) {
@@ -12,13 +13,15 @@ public record UploadChecksum(String algorithm, ChecksumType type) {
 
     public UploadChecksum {
         if (!isSupported(algorithm, type)) {
-            throw new IllegalArgumentException(algorithm + " does not support checksum type " + type);
+            throw new IllegalArgumentException(
+                    algorithm + " does not support checksum type " + type);
         }
     }
 
     /**
- * Returns whether S3 supports the combination. SHA checksums are always composite, and CRC64NVME is always full-object.
- */
+     * Returns whether S3 supports the combination. SHA checksums are always composite, and
+     * CRC64NVME is always full-object.
+     */
     public static boolean isSupported(String algorithm, ChecksumType type) {
         return switch (type) {
             case FULL_OBJECT -> FULL.contains(algorithm);
@@ -27,8 +30,9 @@ public record UploadChecksum(String algorithm, ChecksumType type) {
     }
 
     /**
- * Returns whether the client's checksum matches the computed one. The client may omit the part count.
- */
+     * Returns whether the client's checksum matches the computed one. The client may omit the part
+     * count.
+     */
     public boolean matches(String computed, String expected) {
         return computed.equals(expected)
                 || (type == ChecksumType.COMPOSITE

@@ -1,8 +1,6 @@
 package io.cyxcloud.events.object;
 
-/**
- * The S3 operation that wrote an object in a single request.
- */
+/** The S3 operation that wrote an object in a single request. */
 public enum WriteMethod {
     PUT,
     POST,

@@ -1,4 +1,4 @@
-/** Commands and events of objects and multipart uploads. */
+/** Commands and events for objects and multipart uploads. */
 @NullMarked
 package io.cyxcloud.events.object;
 

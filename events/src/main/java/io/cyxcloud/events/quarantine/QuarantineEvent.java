@@ -12,7 +12,8 @@ public sealed interface QuarantineEvent {
             implements QuarantineEvent {
         public RecordsQuarantined {
             if (firstOffset < 0 || lastOffset < firstOffset) {
-                throw new IllegalArgumentException("invalid offset range " + firstOffset + " to " + lastOffset);
+                throw new IllegalArgumentException(
+                        "invalid offset range " + firstOffset + " to " + lastOffset);
             }
         }
 

@@ -1,4 +1,4 @@
-/** Events about records that the log's consumers cannot apply. */
+/** Events about records that consumers cannot apply. */
 @NullMarked
 package io.cyxcloud.events.quarantine;
 

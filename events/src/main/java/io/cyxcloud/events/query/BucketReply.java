@@ -2,14 +2,13 @@ package io.cyxcloud.events.query;
 
 import io.cyxcloud.events.state.BucketRow;
 
-/**
- * The decider's reply to a bucket command.
- */
+/** The decider's reply to a bucket command. */
 public sealed interface BucketReply {
     /**
- * The bucket command succeeded.
- * @param row the bucket after the command; for a deletion, its last state
- */
+     * The bucket command succeeded.
+     *
+     * @param row the bucket after the command; for a deletion, its last state
+     */
     record BucketDone(BucketRow row) implements BucketReply {}
 
     record BucketRejected(Rejection reason, String detail) implements BucketReply {}

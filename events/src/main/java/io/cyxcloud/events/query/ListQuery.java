@@ -4,9 +4,12 @@ import io.cyxcloud.events.value.BucketId;
 
 /**
  * Specifies one page of an object listing. Keys are sorted by their UTF-8 bytes.
+ *
  * @param prefix required key prefix; empty for all keys
- * @param delimiter groups keys into common prefixes at its first occurrence after the prefix; empty for none
- * @param startAfter exclusive start key; if it is a common prefix of this listing, all keys under it are skipped; empty for the first page
+ * @param delimiter groups keys into common prefixes at its first occurrence after the prefix; empty
+ *     for none
+ * @param startAfter exclusive start key; if it is a common prefix of this listing, all keys under
+ *     it are skipped; empty for the first page
  * @param keysMax maximum number of keys and common prefixes combined, 0 to 1,000
  */
 public record ListQuery(
@@ -19,16 +22,12 @@ public record ListQuery(
         }
     }
 
-    /**
- * Returns the same query with a different start key and page size.
- */
+    /** Returns the same query with a different start key and page size. */
     public ListQuery page(String newStartAfter, int newKeysMax) {
         return new ListQuery(bucket, prefix, delimiter, newStartAfter, newKeysMax);
     }
 
-    /**
- * Returns the common prefix that {@code key} is grouped under, or null if there is none.
- */
+    /** Returns the common prefix that {@code key} is grouped under, or null if there is none. */
     public @org.jspecify.annotations.Nullable String commonPrefix(String key) {
         if (delimiter.isEmpty() || !key.startsWith(prefix)) {
             return null;

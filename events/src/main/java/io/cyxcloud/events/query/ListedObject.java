@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An entry of an object listing.
+ *
  * @param etag ETag without quotes
  * @param owner owner id; null for the bucket owner
  * @param sinceMs log time of the object's last change, Unix ms; 0 if unknown
@@ -16,17 +17,13 @@ public record ListedObject(
         String storageClass,
         long sinceMs,
         @Nullable String owner) {
-    /**
- * Creates an entry whose log time is unknown.
- */
+    /** Creates an entry whose log time is unknown. */
     public ListedObject(
             String key, long sizeBytes, String etag, long modifiedMs, String storageClass) {
         this(key, sizeBytes, etag, modifiedMs, storageClass, 0);
     }
 
-    /**
- * Creates an entry that belongs to the bucket owner.
- */
+    /** Creates an entry that belongs to the bucket owner. */
     public ListedObject(
             String key,
             long sizeBytes,

@@ -4,10 +4,12 @@ import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
+
 import org.jspecify.annotations.Nullable;
 
 /**
  * An entry of a version listing.
+ *
  * @param latest whether this is the current version of its key
  * @param deleteMarker whether this is a delete marker, which has no size, ETag or storage class
  * @param etag ETag without quotes
@@ -25,16 +27,15 @@ public record ListedVersion(
         long modifiedMs,
         String storageClass,
         @Nullable String owner) {
-    /**
- * Returns the S3 version id.
- */
+    /** Returns the S3 version id. */
     public VersionName name() {
         return nullVersion ? new NullVersion() : position();
     }
 
     /**
- * Returns the position among the key's versions. A listing can resume there even if the version has been deleted.
- */
+     * Returns the position among the key's versions. A listing can resume there even if the version
+     * has been deleted.
+     */
     public VersionName position() {
         return new ExactVersion(sequence, id);
     }

@@ -9,23 +9,22 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /**
- * A query to the instance that owns a metadata partition. Queries are linearizable unless documented otherwise.
+ * A query to the instance that owns a metadata partition. Queries are linearizable unless
+ * documented otherwise.
  */
 public sealed interface MetadataQuery {
-    /**
- * Returns the table to query.
- */
+    /** Returns the table to query. */
     MetadataTable table();
 
     int partition();
 
-    /**
- * A query about buckets, which are all in one partition.
- */
+    /** A query about buckets, which are all in one partition. */
     sealed interface BucketTableQuery extends MetadataQuery {
         @Override
         default MetadataTable table() {
@@ -38,9 +37,7 @@ public sealed interface MetadataQuery {
         }
     }
 
-    /**
- * A query about objects or multipart uploads.
- */
+    /** A query about objects or multipart uploads. */
     sealed interface ObjectTableQuery extends MetadataQuery {
         @Override
         default MetadataTable table() {
@@ -48,9 +45,7 @@ public sealed interface MetadataQuery {
         }
     }
 
-    /**
- * A query about IAM entities or access keys, which are all in one partition.
- */
+    /** A query about IAM entities or access keys, which are all in one partition. */
     sealed interface IdentityTableQuery extends MetadataQuery {
         @Override
         default MetadataTable table() {
@@ -63,16 +58,15 @@ public sealed interface MetadataQuery {
         }
     }
 
-    /**
- * Requests all users, sorted by name.
- */
+    /** Requests all users, sorted by name. */
     record FindUsers() implements IdentityTableQuery {}
 
     /**
- * Requests one page of IAM entities of one kind, sorted by name.
- * @param from inclusive start name, which need not exist
- * @param countMax page size, 1 to 500
- */
+     * Requests one page of IAM entities of one kind, sorted by name.
+     *
+     * @param from inclusive start name, which need not exist
+     * @param countMax page size, 1 to 500
+     */
     record FindEntities(EntityKind kind, String from, int countMax) implements IdentityTableQuery {
         public static final int COUNT_MAX = 500;
 
@@ -83,20 +77,19 @@ public sealed interface MetadataQuery {
         }
     }
 
-    /**
- * Requests the outcome of the identity command at an offset.
- */
+    /** Requests the outcome of the identity command at an offset. */
     record FindIdentityOutcome(long offset, CommandId commandId) implements IdentityTableQuery {}
 
     record FindBucket(String name) implements BucketTableQuery {}
 
     /**
- * Requests one page of buckets, sorted by name.
- * @param prefix required prefix of the bucket name
- * @param after exclusive start name; empty for the first page
- * @param owner owner id to filter by; null for all owners
- * @param countMax page size, 0 (count only) to 10,000
- */
+     * Requests one page of buckets, sorted by name.
+     *
+     * @param prefix required prefix of the bucket name
+     * @param after exclusive start name; empty for the first page
+     * @param owner owner id to filter by; null for all owners
+     * @param countMax page size, 0 (count only) to 10,000
+     */
     record FindBuckets(String prefix, String after, @Nullable String owner, int countMax)
             implements BucketTableQuery {
         public static final int COUNT_MAX = 10_000;
@@ -107,64 +100,55 @@ public sealed interface MetadataQuery {
             }
         }
 
-        /**
- * Returns the same query for the page after the given name.
- */
+        /** Returns the same query for the page after the given name. */
         public FindBuckets pageAfter(String name) {
             return new FindBuckets(prefix, name, owner, countMax);
         }
     }
 
-    /**
- * Requests the outcome of the bucket command at an offset.
- */
-    record FindBucketOutcome(long offset, CommandId commandId, String name) implements BucketTableQuery {}
+    /** Requests the outcome of the bucket command at an offset. */
+    record FindBucketOutcome(long offset, CommandId commandId, String name)
+            implements BucketTableQuery {}
 
-    /**
- * Requests a configuration document of a bucket.
- */
+    /** Requests a configuration document of a bucket. */
     record FindSetting(String name, BucketSetting setting) implements BucketTableQuery {}
 
     /**
- * Requests one version of a key.
- * @param version the version to find; null for the current version
- */
+     * Requests one version of a key.
+     *
+     * @param version the version to find; null for the current version
+     */
     record FindObject(int partition, BucketId bucket, String key, @Nullable VersionName version)
             implements ObjectTableQuery {
-        /**
- * Creates a query for the current version.
- */
+        /** Creates a query for the current version. */
         public FindObject(int partition, BucketId bucket, String key) {
             this(partition, bucket, key, null);
         }
     }
 
     /**
- * Requests the object that was current at a point in time.
- * @param timeMs log time to read at, Unix ms
- */
+     * Requests the object that was current at a point in time.
+     *
+     * @param timeMs log time to read at, Unix ms
+     */
     record FindObjectAsOf(int partition, BucketId bucket, String key, long timeMs)
             implements ObjectTableQuery {}
 
-    /**
- * Requests the extent of the partition's retained history.
- */
+    /** Requests the extent of the partition's retained history. */
     record FindHistory(int partition) implements ObjectTableQuery {}
 
     /**
- * Requests one page of the partition's objects as of a point in time.
- * @param timeMs log time to read at, Unix ms
- */
-    record ListObjectsAsOf(int partition, ListQuery query, long timeMs) implements ObjectTableQuery {}
+     * Requests one page of the partition's objects as of a point in time.
+     *
+     * @param timeMs log time to read at, Unix ms
+     */
+    record ListObjectsAsOf(int partition, ListQuery query, long timeMs)
+            implements ObjectTableQuery {}
 
-    /**
- * Requests one page of the partition's object versions.
- */
+    /** Requests one page of the partition's object versions. */
     record ListVersions(int partition, VersionsQuery query) implements ObjectTableQuery {}
 
-    /**
- * Requests one page of the partition's objects.
- */
+    /** Requests one page of the partition's objects. */
     record ListObjects(int partition, ListQuery query) implements ObjectTableQuery {}
 
     record FindParts(
@@ -176,15 +160,14 @@ public sealed interface MetadataQuery {
             int partsMax)
             implements ObjectTableQuery {}
 
-    /**
- * Requests one page of the partition's multipart uploads.
- */
+    /** Requests one page of the partition's multipart uploads. */
     record ListUploads(int partition, UploadsQuery query) implements ObjectTableQuery {}
 
     /**
- * Requests the outcome of the object command at an offset.
- * @param key object key; empty for a bucket fence
- */
+     * Requests the outcome of the object command at an offset.
+     *
+     * @param key object key; empty for a bucket fence
+     */
     record FindObjectOutcome(
             int partition, long offset, CommandId commandId, BucketId bucket, String key)
             implements ObjectTableQuery {}
@@ -207,10 +190,12 @@ public sealed interface MetadataQuery {
     }
 
     /**
- * Requests one page of the shards that the partition records for a node, sorted by stream id (as unsigned bytes), chunk index and shard index.
- * @param from first chunk to scan; null to start at the beginning
- * @param chunksMax maximum number of chunks to scan, 1 to 1,000
- */
+     * Requests one page of the shards that the partition records for a node, sorted by stream id
+     * (as unsigned bytes), chunk index and shard index.
+     *
+     * @param from first chunk to scan; null to start at the beginning
+     * @param chunksMax maximum number of chunks to scan, 1 to 1,000
+     */
     record FindHeldShards(int partition, NodeId node, @Nullable ChunkId from, int chunksMax)
             implements MetadataQuery {
         public static final int CHUNKS_MAX = 1_000;
@@ -228,9 +213,10 @@ public sealed interface MetadataQuery {
     }
 
     /**
- * Requests the combined size of some buckets in the partition.
- * @param buckets bucket ids, at most 1,000
- */
+     * Requests the combined size of some buckets in the partition.
+     *
+     * @param buckets bucket ids, at most 1,000
+     */
     record FindStoredSize(int partition, List<BucketId> buckets) implements ObjectTableQuery {
         public static final int BUCKETS_MAX = 1_000;
 
@@ -243,13 +229,15 @@ public sealed interface MetadataQuery {
     }
 
     /**
- * Requests a digest of the partition's rows. Not linearizable: the response includes the positions that it reflects.
- */
+     * Requests a digest of the partition's rows. Not linearizable: the response includes the
+     * positions that it reflects.
+     */
     record FindDigest(MetadataTable table, int partition) implements MetadataQuery {}
 
     /**
- * Requests the partition's chunk counts by health. Not linearizable: the response includes its age.
- */
+     * Requests the partition's chunk counts by health. Not linearizable: the response includes its
+     * age.
+     */
     record FindChunkCounts(int partition) implements MetadataQuery {
         @Override
         public MetadataTable table() {
@@ -258,8 +246,9 @@ public sealed interface MetadataQuery {
     }
 
     /**
- * Requests the partition's object counts by bucket. Not linearizable: the response includes its age.
- */
+     * Requests the partition's object counts by bucket. Not linearizable: the response includes its
+     * age.
+     */
     record FindObjectCounts(int partition) implements MetadataQuery {
         @Override
         public MetadataTable table() {
@@ -268,13 +257,11 @@ public sealed interface MetadataQuery {
     }
 
     /**
- * Requests the partition's active alerts. Not linearizable, so a stopped fold also responds.
- */
+     * Requests the partition's active alerts. Not linearizable, so a stopped fold also responds.
+     */
     record FindAlerts(MetadataTable table, int partition) implements MetadataQuery {}
 
-    /**
- * Requests the owner of each partition of a table. Any instance can respond.
- */
+    /** Requests the owner of each partition of a table. Any instance can respond. */
     record FindOwners(MetadataTable table) implements MetadataQuery {
         @Override
         public int partition() {

@@ -1,29 +1,36 @@
 package io.cyxcloud.events.query;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.identity.EntityRow;
+import io.cyxcloud.events.identity.IdentityReply;
+import io.cyxcloud.events.identity.UserRow;
+import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.state.BucketRow;
-import io.cyxcloud.events.state.EntityRow;
 import io.cyxcloud.events.state.MarkerRow;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.SettingRow;
-import io.cyxcloud.events.state.UserRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DeletionId;
-import java.util.List;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+import java.util.Map;
+
 /**
- * The response to a {@link MetadataQuery}. A non-null {@code fencedBy} is the deletion attempt that fenced the bucket in this partition, and means that the bucket may no longer exist.
+ * The response to a {@link MetadataQuery}. A non-null {@code fencedBy} is the deletion attempt that
+ * fenced the bucket in this partition, and means that the bucket may no longer exist.
  */
 public sealed interface MetadataResponse {
     record BucketResponse(@Nullable BucketRow row) implements MetadataResponse {}
 
     /**
- * One page of buckets, sorted by name.
- * @param truncated whether more buckets match than this page holds
- * @param totalCount number of buckets of the owner, or of the cluster, regardless of prefix and page
- */
+     * One page of buckets, sorted by name.
+     *
+     * @param truncated whether more buckets match than this page holds
+     * @param totalCount number of buckets of the owner, or of the cluster, regardless of prefix and
+     *     page
+     */
     record BucketsResponse(List<BucketRow> rows, boolean truncated, long totalCount)
             implements MetadataResponse {
         public BucketsResponse {
@@ -39,16 +46,16 @@ public sealed interface MetadataResponse {
         }
     }
 
-    /**
- * The outcome of an identity command.
- */
+    /** The outcome of an identity command. */
     sealed interface IdentityCommandResponse extends MetadataResponse {
         IdentityReply reply();
     }
 
-    record IdentityOutcomeResponse(IdentityReply.LegacyReply reply) implements IdentityCommandResponse {}
+    record IdentityOutcomeResponse(IdentityReply.LegacyReply reply)
+            implements IdentityCommandResponse {}
 
-    record EntityOutcomeResponse(IdentityReply.EntityDone reply) implements IdentityCommandResponse {}
+    record EntityOutcomeResponse(IdentityReply.EntityDone reply)
+            implements IdentityCommandResponse {}
 
     record EntitiesResponse(List<EntityRow> rows) implements MetadataResponse {
         public EntitiesResponse {
@@ -59,12 +66,16 @@ public sealed interface MetadataResponse {
     record SettingResponse(@Nullable SettingRow row) implements MetadataResponse {}
 
     /**
- * The result of an object lookup: an object version, a delete marker, or neither.
- * @param versioned whether the bucket is or was versioned
- * @param expiry when a lifecycle rule expires the current version; null if never, or if the query specified a version
- * @param erasedMs for a point-in-time read that finds nothing, the log time of the key's latest later erasure, Unix ms; otherwise 0
- * @param latestTags for a point-in-time read, the latest tags of the version found and the tags of the key's current object, where they differ from the row's; otherwise empty
- */
+     * The result of an object lookup: an object version, a delete marker, or neither.
+     *
+     * @param versioned whether the bucket is or was versioned
+     * @param expiry when a lifecycle rule expires the current version; null if never, or if the
+     *     query specified a version
+     * @param erasedMs for a point-in-time read that finds nothing, the log time of the key's latest
+     *     later erasure, Unix ms; otherwise 0
+     * @param latestTags for a point-in-time read, the latest tags of the version found and the tags
+     *     of the key's current object, where they differ from the row's; otherwise empty
+     */
     record ObjectResponse(
             @Nullable ObjectRow row,
             @Nullable DeletionId fencedBy,
@@ -78,9 +89,7 @@ public sealed interface MetadataResponse {
             latestTags = List.copyOf(latestTags);
         }
 
-        /**
- * Creates the response to a read of the current state.
- */
+        /** Creates the response to a read of the current state. */
         public ObjectResponse(
                 @Nullable ObjectRow row,
                 @Nullable DeletionId fencedBy,
@@ -112,10 +121,12 @@ public sealed interface MetadataResponse {
     }
 
     /**
- * One page of the shards that the metadata records for a node.
- * @param shards the shards, sorted by stream id (as unsigned bytes), chunk index and shard index
- * @param next first chunk of the next page; null on the last page
- */
+     * One page of the shards that the metadata records for a node.
+     *
+     * @param shards the shards, sorted by stream id (as unsigned bytes), chunk index and shard
+     *     index
+     * @param next first chunk of the next page; null on the last page
+     */
     record HeldShardsResponse(List<HeldShard> shards, @Nullable ChunkId next)
             implements MetadataResponse {
         public HeldShardsResponse {
@@ -126,9 +137,11 @@ public sealed interface MetadataResponse {
     record DigestResponse(PartitionDigest digest) implements MetadataResponse {}
 
     /**
- * The chunk counts of a partition, grouped by health.
- * @param ageMs time since counting started, in ms; each chunk was counted at some point since then
- */
+     * The chunk counts of a partition, grouped by health.
+     *
+     * @param ageMs time since counting started, in ms; each chunk was counted at some point since
+     *     then
+     */
     record ChunkCountsResponse(List<ChunkCount> counts, long ageMs) implements MetadataResponse {
         public ChunkCountsResponse {
             counts = List.copyOf(counts);
@@ -136,9 +149,10 @@ public sealed interface MetadataResponse {
     }
 
     /**
- * The object counts of a partition, grouped by bucket.
- * @param ageMs time since counting started, in ms
- */
+     * The object counts of a partition, grouped by bucket.
+     *
+     * @param ageMs time since counting started, in ms
+     */
     record ObjectCountsResponse(List<ObjectCount> counts, long ageMs) implements MetadataResponse {
         public ObjectCountsResponse {
             counts = List.copyOf(counts);
@@ -161,36 +175,35 @@ public sealed interface MetadataResponse {
     }
 
     /**
- * The history that a partition retains.
- * @param logMs current log time of the partition, Unix ms
- * @param historyWindowMs how long superseded versions stay readable unless history is trimmed, in ms
- * @param fromMs earliest readable point in time, Unix ms
- */
-    record HistoryResponse(long logMs, long historyWindowMs, long fromMs) implements MetadataResponse {}
+     * The history that a partition retains.
+     *
+     * @param logMs current log time of the partition, Unix ms
+     * @param historyWindowMs how long superseded versions stay readable unless history is trimmed,
+     *     in ms
+     * @param fromMs earliest readable point in time, Unix ms
+     */
+    record HistoryResponse(long logMs, long historyWindowMs, long fromMs)
+            implements MetadataResponse {}
 
     /**
- * The requested point in time is older than the retained history.
- * @param fromMs earliest readable point in time, Unix ms
- */
+     * The requested point in time is older than the retained history.
+     *
+     * @param fromMs earliest readable point in time, Unix ms
+     */
     record OutOfHistoryResponse(long fromMs) implements MetadataResponse {}
 
     /**
- * This instance does not currently serve the partition. The client should look up the owners again.
- */
+     * This instance does not currently serve the partition. The client should look up the owners
+     * again.
+     */
     record NotOwnerResponse(int partition) implements MetadataResponse {}
 
-    /**
- * The query could not be served in time.
- */
+    /** The query could not be served in time. */
     record UnavailableResponse(String detail) implements MetadataResponse {}
 
-    /**
- * The command was decided, but this instance no longer knows the outcome.
- */
+    /** The command was decided, but this instance no longer knows the outcome. */
     record OutcomeUnknownResponse(String detail) implements MetadataResponse {}
 
-    /**
- * The query is invalid.
- */
+    /** The query is invalid. */
     record InvalidQueryResponse(String detail) implements MetadataResponse {}
 }

@@ -1,8 +1,6 @@
 package io.cyxcloud.events.query;
 
-/**
- * The partitioned metadata tables.
- */
+/** The partitioned metadata tables. */
 public enum MetadataTable {
     BUCKETS,
     OBJECTS,

@@ -4,10 +4,13 @@ import java.util.List;
 
 /**
  * One page of an object listing.
+ *
  * @param entries the objects, sorted by the UTF-8 bytes of their keys
  * @param commonPrefixes the common prefixes, sorted by their UTF-8 bytes
  * @param truncated whether more results follow
- * @param nextStartAfter exclusive start of the next page: the last key or common prefix of this page, or a later key if no results lie between them, since a partition may end a page before it is full
+ * @param nextStartAfter exclusive start of the next page: the last key or common prefix of this
+ *     page, or a later key if no results lie between them, since a partition may end a page before
+ *     it is full
  */
 public record ObjectPage(
         List<ListedObject> entries,

@@ -4,20 +4,21 @@ import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
 
-/**
- * The decider's reply to an object command.
- */
+import java.util.Map;
+
+/** The decider's reply to an object command. */
 public sealed interface ObjectReply {
     /**
- * The reply to a successful CommitObject or CompleteUpload: this version is now current.
- * @param checksums S3 checksums in Base64, by algorithm
- * @param name S3 version id; null if the bucket was never versioned
- * @param encryption the key that wraps the data keys; null for the cluster's default key
- * @param expiry when a lifecycle rule expires the version; null for never
- */
+     * The reply to a successful CommitObject or CompleteUpload: this version is now current.
+     *
+     * @param checksums S3 checksums in Base64, by algorithm
+     * @param name S3 version id; null if the bucket was never versioned
+     * @param encryption the key that wraps the data keys; null for the cluster's default key
+     * @param expiry when a lifecycle rule expires the version; null for never
+     */
     record ObjectWritten(
             VersionId version,
             String etag,
@@ -32,9 +33,7 @@ public sealed interface ObjectReply {
             checksums = Map.copyOf(checksums);
         }
 
-        /**
- * Creates the reply for a bucket that was never versioned.
- */
+        /** Creates the reply for a bucket that was never versioned. */
         public ObjectWritten(
                 VersionId version,
                 String etag,
@@ -44,9 +43,7 @@ public sealed interface ObjectReply {
             this(version, etag, sizeBytes, modifiedMs, checksums, null, null, null);
         }
 
-        /**
- * Returns the reply that describes a version.
- */
+        /** Returns the reply that describes a version. */
         public static ObjectWritten of(ObjectVersion version, @Nullable VersionName name) {
             return new ObjectWritten(
                     version.id(),
@@ -66,38 +63,38 @@ public sealed interface ObjectReply {
     }
 
     /**
- * The reply to any other object command that succeeded or had nothing to do.
- * @param name the affected version or the new delete marker; null if the bucket was never versioned, unless the command specified a version
- * @param deleteMarker whether that version is a delete marker
- * @param expiry when a lifecycle rule aborts the newly started upload; null for never
- */
+     * The reply to any other object command that succeeded or had nothing to do.
+     *
+     * @param name the affected version or the new delete marker; null if the bucket was never
+     *     versioned, unless the command specified a version
+     * @param deleteMarker whether that version is a delete marker
+     * @param expiry when a lifecycle rule aborts the newly started upload; null for never
+     */
     record ObjectAccepted(@Nullable VersionName name, boolean deleteMarker, @Nullable Expiry expiry)
             implements ObjectReply {
-        /**
- * Creates a reply without a version.
- */
+        /** Creates a reply without a version. */
         public ObjectAccepted() {
             this(null, false);
         }
 
-        /**
- * Creates a reply about a version.
- */
+        /** Creates a reply about a version. */
         public ObjectAccepted(@Nullable VersionName name, boolean deleteMarker) {
             this(name, deleteMarker, null);
         }
     }
 
     /**
- * The bucket is now fenced in this partition.
- * @param empty whether the bucket has no objects or uploads in this partition
- */
+     * The bucket is now fenced in this partition.
+     *
+     * @param empty whether the bucket has no objects or uploads in this partition
+     */
     record PartitionFenced(boolean empty) implements ObjectReply {}
 
     /**
- * The object command was rejected and had no effect.
- * @param logMs log time, Unix ms, if it is the reason for the rejection; otherwise 0
- */
+     * The object command was rejected and had no effect.
+     *
+     * @param logMs log time, Unix ms, if it is the reason for the rejection; otherwise 0
+     */
     record ObjectRejected(Rejection reason, String detail, long logMs) implements ObjectReply {
         public ObjectRejected(Rejection reason, String detail) {
             this(reason, detail, 0);

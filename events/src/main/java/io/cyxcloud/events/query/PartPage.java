@@ -2,11 +2,14 @@ package io.cyxcloud.events.query;
 
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.state.UploadRow;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /**
  * A multipart upload and one page of its parts.
+ *
  * @param upload the multipart upload
  * @param parts the parts, sorted by part number
  * @param truncated whether more parts follow

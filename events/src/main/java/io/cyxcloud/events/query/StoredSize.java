@@ -2,6 +2,7 @@ package io.cyxcloud.events.query;
 
 /**
  * The storage used by a set of buckets.
+ *
  * @param objectCount number of object versions, excluding delete markers
  * @param sizeBytes plaintext size of those versions and of the parts of incomplete uploads
  */

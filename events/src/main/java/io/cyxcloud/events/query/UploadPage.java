@@ -1,11 +1,14 @@
 package io.cyxcloud.events.query;
 
 import io.cyxcloud.events.value.UploadId;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /**
  * One page of a multipart upload listing.
+ *
  * @param entries the uploads, sorted by key and then by upload id
  * @param truncated whether more results follow
  * @param nextKeyMarker key marker for the next page: the last key or common prefix of this page

@@ -2,13 +2,17 @@ package io.cyxcloud.events.query;
 
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.UploadId;
+
 import org.jspecify.annotations.Nullable;
 
 /**
  * Specifies one page of incomplete multipart uploads, sorted by key and then by upload id.
+ *
  * @param prefix required key prefix; empty for all keys
- * @param delimiter groups keys into common prefixes at its first occurrence after the prefix; empty for none
- * @param keyMarker exclusive start key, or empty for the first page; with an upload id marker, later uploads of this key are included
+ * @param delimiter groups keys into common prefixes at its first occurrence after the prefix; empty
+ *     for none
+ * @param keyMarker exclusive start key, or empty for the first page; with an upload id marker,
+ *     later uploads of this key are included
  * @param uploadsMax maximum number of uploads and common prefixes combined, 0 to 1,000
  */
 public record UploadsQuery(

@@ -1,4 +1,4 @@
-/** Questions to the metadata and their answers, and the replies to commands. */
+/** Metadata queries, their responses, and the replies to commands. */
 @NullMarked
 package io.cyxcloud.events.query;
 

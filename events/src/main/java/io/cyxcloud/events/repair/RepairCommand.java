@@ -3,6 +3,7 @@ package io.cyxcloud.events.repair;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,13 +12,16 @@ public sealed interface RepairCommand {
     ShardId shard();
 
     /**
- * Instructs a repair agent to rebuild one or more shards of a chunk in a single pass over the source shards.
- * @param shard the first shard to rebuild
- * @param target node that should store the first shard
- * @param attempt attempt number, starting at 1
- * @param additionalTargets the other shards to rebuild and their target nodes
- * @param leaseEndMs time after which another attempt may be scheduled, by the decider's clock, Unix ms
- */
+     * Instructs a repair agent to rebuild one or more shards of a chunk in a single pass over the
+     * source shards.
+     *
+     * @param shard the first shard to rebuild
+     * @param target node that should store the first shard
+     * @param attempt attempt number, starting at 1
+     * @param additionalTargets the other shards to rebuild and their target nodes
+     * @param leaseEndMs time after which another attempt may be scheduled, by the decider's clock,
+     *     Unix ms
+     */
     record RepairScheduled(
             ShardId shard,
             NodeId target,
@@ -32,9 +36,10 @@ public sealed interface RepairCommand {
         }
 
         /**
- * Creates a command for shards of one chunk.
- * @param targets the shards and their target nodes; at least one
- */
+         * Creates a command for shards of one chunk.
+         *
+         * @param targets the shards and their target nodes; at least one
+         */
         public static RepairScheduled of(
                 ChunkId chunk,
                 List<ShardTarget> targets,
@@ -53,9 +58,7 @@ public sealed interface RepairCommand {
                     leaseEndMs);
         }
 
-        /**
- * Returns all shards to rebuild, with their target nodes.
- */
+        /** Returns all shards to rebuild, with their target nodes. */
         public List<ShardTarget> targets() {
             List<ShardTarget> all = new ArrayList<>();
             all.add(new ShardTarget(shard.index(), target));

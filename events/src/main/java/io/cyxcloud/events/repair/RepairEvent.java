@@ -2,20 +2,21 @@ package io.cyxcloud.events.repair;
 
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
+
 import java.util.List;
 
-/**
- * Events of {@code cyx.repair-events}: the outcomes of repairs. Times are Unix ms.
- */
+/** Events of {@code cyx.repair-events}: the outcomes of repairs. Times are Unix ms. */
 public sealed interface RepairEvent {
     ShardId shard();
 
     /**
- * A repair succeeded, and the shard is durable on the target node.
- * @param from node that previously stored the shard or was assigned it
- * @param to node that now stores the shard
- * @param sources indexes of the shards read for this rebuild, shared by all shards rebuilt with it; empty if the shard was copied or intact, and in records from older software
- */
+     * A repair succeeded, and the shard is durable on the target node.
+     *
+     * @param from node that previously stored the shard or was assigned it
+     * @param to node that now stores the shard
+     * @param sources indexes of the shards read for this rebuild, shared by all shards rebuilt with
+     *     it; empty if the shard was copied or intact, and in records from older software
+     */
     record ShardRelocated(ShardId shard, NodeId from, NodeId to, long atMs, List<Integer> sources)
             implements RepairEvent {
         public ShardRelocated {
@@ -23,8 +24,8 @@ public sealed interface RepairEvent {
         }
 
         /**
- * Creates the event for a shard that was copied or intact, so that no other shard was read.
- */
+         * Creates the event for a shard that was copied or intact, so that no other shard was read.
+         */
         public ShardRelocated(ShardId shard, NodeId from, NodeId to, long atMs) {
             this(shard, from, to, atMs, List.of());
         }
@@ -34,8 +35,9 @@ public sealed interface RepairEvent {
             implements RepairEvent {}
 
     /**
- * A repair ended without effect: the shard is no longer missing, the chunk was released, or the rebuilt shard does not match the hash that its node recorded.
- */
+     * A repair ended without effect: the shard is no longer missing, the chunk was released, or the
+     * rebuilt shard does not match the hash that its node recorded.
+     */
     record RepairCancelled(ShardId shard, NodeId target, int attempt, String reason, long atMs)
             implements RepairEvent {}
 }

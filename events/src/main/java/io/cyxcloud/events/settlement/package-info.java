@@ -1,4 +1,4 @@
-/** What node operators are paid. */
+/** Events that record payments to node operators. */
 @NullMarked
 package io.cyxcloud.events.settlement;
 

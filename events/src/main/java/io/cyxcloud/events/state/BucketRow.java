@@ -6,11 +6,13 @@ import io.cyxcloud.events.value.CommandId;
 
 /**
  * The stored state of an existing bucket.
+ *
  * @param owner access key or account that owns the bucket
  * @param location S3 location constraint, as requested
  * @param lastCommand id of the command that wrote this row
  * @param rules versioning and object lock settings
- * @param announcedRevision latest rules revision that every object partition is known to have applied
+ * @param announcedRevision latest rules revision that every object partition is known to have
+ *     applied
  */
 public record BucketRow(
         String name,
@@ -22,9 +24,7 @@ public record BucketRow(
         CommandId lastCommand,
         BucketRules rules,
         long announcedRevision) {
-    /**
- * Creates a row with the default rules.
- */
+    /** Creates a row with the default rules. */
     public BucketRow(
             String name,
             BucketId bucket,
@@ -36,9 +36,7 @@ public record BucketRow(
         this(name, bucket, owner, location, createdMs, state, lastCommand, BucketRules.NONE, 0);
     }
 
-    /**
- * Returns whether every object partition has applied the current rules.
- */
+    /** Returns whether every object partition has applied the current rules. */
     public boolean isAnnounced() {
         return announcedRevision == rules.revision();
     }

@@ -1,18 +1,27 @@
 package io.cyxcloud.events.state;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
+import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.value.NodeId;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /**
  * The stored state of a chunk, folded from placements and shard events.
- * @param shape parameters from the placement; null until it is folded, since shard events may arrive first
- * @param holders shard holders, sorted by index and then by node; for a released chunk, those that have not yet confirmed deletion
+ *
+ * @param shape parameters from the placement; null until it is folded, since shard events may
+ *     arrive first
+ * @param holders shard holders, sorted by index and then by node; for a released chunk, those that
+ *     have not yet confirmed deletion
  * @param storedMax highest number of shards stored at one time
  * @param released whether the shards are being deleted; irreversible
- * @param emittedHealth health last emitted in a chunk event; null before the write quorum, while shards are in flight with none missing, and after release
- * @param overdue whether the chunk is committed and past its acknowledgement deadline, so that shards without any event count as missing; reset once there are none and the quorum was reached
+ * @param emittedHealth health last emitted in a chunk event; null before the write quorum, while
+ *     shards are in flight with none missing, and after release
+ * @param overdue whether the chunk is committed and past its acknowledgement deadline, so that
+ *     shards without any event count as missing; reset once there are none and the quorum was
+ *     reached
  * @param move the most recently requested shard move, regardless of its outcome; null if none
  */
 public record ChunkRow(
@@ -32,9 +41,7 @@ public record ChunkRow(
         }
     }
 
-    /**
- * Creates a row without a shard move.
- */
+    /** Creates a row without a shard move. */
     public ChunkRow(
             @Nullable ChunkShape shape,
             List<ShardHolder> holders,
@@ -45,9 +52,7 @@ public record ChunkRow(
         this(shape, holders, storedMax, released, emittedHealth, overdue, null);
     }
 
-    /**
- * Returns the nodes that store a shard, stored one earlier or were assigned one.
- */
+    /** Returns the nodes that store a shard, stored one earlier or were assigned one. */
     public List<NodeId> nodes() {
         return holders.stream().map(ShardHolder::node).distinct().toList();
     }

@@ -1,10 +1,12 @@
 package io.cyxcloud.events.state;
 
 import io.cyxcloud.events.value.RedundancyScheme;
+
 import java.util.List;
 
 /**
  * The immutable parameters of a chunk, set by its placement.
+ *
  * @param datacenters datacenters that may store the shards; empty for all
  */
 public record ChunkShape(
@@ -19,9 +21,7 @@ public record ChunkShape(
         datacenters = List.copyOf(datacenters);
     }
 
-    /**
- * Creates the parameters of a chunk without a datacenter restriction.
- */
+    /** Creates the parameters of a chunk without a datacenter restriction. */
     public ChunkShape(
             String storageClass,
             RedundancyScheme scheme,

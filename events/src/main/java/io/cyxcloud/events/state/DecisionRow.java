@@ -1,10 +1,8 @@
 package io.cyxcloud.events.state;
 
-import io.cyxcloud.events.query.IdentityReply;
+import io.cyxcloud.events.identity.IdentityReply;
 
-/**
- * The stored outcome of a recent identity command. A retry receives the same reply.
- */
+/** The stored outcome of a recent identity command. A retry receives the same reply. */
 public sealed interface DecisionRow permits UserDecisionRow, EntityDecisionRow {
     IdentityReply reply();
 

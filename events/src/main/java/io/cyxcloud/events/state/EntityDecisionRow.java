@@ -1,8 +1,6 @@
 package io.cyxcloud.events.state;
 
-import io.cyxcloud.events.query.IdentityReply.EntityDone;
+import io.cyxcloud.events.identity.IdentityReply.EntityDone;
 
-/**
- * The stored outcome of a successful command about policies, groups or roles.
- */
+/** The stored outcome of a successful command about policies, groups or roles. */
 public record EntityDecisionRow(EntityDone reply) implements DecisionRow {}

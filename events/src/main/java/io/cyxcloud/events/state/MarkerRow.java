@@ -5,6 +5,7 @@ import io.cyxcloud.events.value.VersionId;
 
 /**
  * The stored state of a delete marker.
+ *
  * @param lastCommand id of the command that created the marker, used to recognize retries
  */
 public record MarkerRow(

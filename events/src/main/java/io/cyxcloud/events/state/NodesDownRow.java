@@ -1,10 +1,12 @@
 package io.cyxcloud.events.state;
 
 import io.cyxcloud.events.value.NodeId;
+
 import java.util.List;
 
 /**
  * A chunk partition's latest view of the unavailable and draining nodes.
+ *
  * @param epoch cluster map epoch of this view; 0 before the first update
  * @param nodes failed and offline nodes, sorted
  * @param draining draining nodes, sorted

@@ -4,15 +4,20 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
+
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored state of an object version. The store keeps inline content separately so that listings do not read it.
+ * The stored state of an object version. The store keeps inline content separately so that listings
+ * do not read it.
+ *
  * @param lastCommand id of the command that wrote this row, used to recognize retries
  * @param fromUpload the multipart upload that created the version; null if none
- * @param sequence orders the versions of a key, higher is newer; 0 if the bucket was never versioned
+ * @param sequence orders the versions of a key, higher is newer; 0 if the bucket was never
+ *     versioned
  * @param nullVersion whether this is S3's null version
- * @param sinceMs for a current version, the log time of the command that last changed the row, Unix ms; 0 until the row is stored, and in rows that predate history
+ * @param sinceMs for a current version, the log time of the command that last changed the row, Unix
+ *     ms; 0 until the row is stored, and in rows that predate history
  */
 public record ObjectRow(
         ObjectVersion version,
@@ -22,9 +27,7 @@ public record ObjectRow(
         boolean nullVersion,
         long sinceMs)
         implements VersionRow {
-    /**
- * Creates a row that has not been stored yet.
- */
+    /** Creates a row that has not been stored yet. */
     public ObjectRow(
             ObjectVersion version,
             CommandId lastCommand,
@@ -34,9 +37,7 @@ public record ObjectRow(
         this(version, lastCommand, fromUpload, sequence, nullVersion, 0);
     }
 
-    /**
- * Creates a row for a bucket that was never versioned.
- */
+    /** Creates a row for a bucket that was never versioned. */
     public ObjectRow(ObjectVersion version, CommandId lastCommand, @Nullable UploadId fromUpload) {
         this(version, lastCommand, fromUpload, 0, true);
     }

@@ -1,15 +1,20 @@
 package io.cyxcloud.events.state;
 
 import io.cyxcloud.events.chunk.ChunkLayout;
+import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.value.NodeId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The repair state of a chunk that is degraded or has draining shards. Times are Unix ms.
+ *
  * @param missing indexes of the missing shards, from the latest ChunkDegraded
  * @param availableCount number of available shards
  * @param sinceMs time at which shards were first reported missing, Unix ms
@@ -33,9 +38,7 @@ public record RepairRow(
         List<NodeId> failedNodes,
         long notBeforeMs,
         List<Integer> draining) {
-    /**
- * Time within which a node's acknowledgement almost always reaches the chunk's row.
- */
+    /** Time within which a node's acknowledgement almost always reaches the chunk's row. */
     static final long ACKNOWLEDGED_WITHIN_MS = 2_000;
 
     public RepairRow {
@@ -45,28 +48,49 @@ public record RepairRow(
         draining = List.copyOf(draining);
     }
 
-    /**
- * Creates the row for a newly reported chunk, due immediately.
- */
+    /** Creates the row for a newly reported chunk, due immediately. */
     public static RepairRow of(
-            List<Integer> missing, int availableCount, ChunkLayout layout, long sinceMs, long nowMs) {
+            List<Integer> missing,
+            int availableCount,
+            ChunkLayout layout,
+            long sinceMs,
+            long nowMs) {
         return new RepairRow(
-                missing, availableCount, layout, sinceMs, nowMs, 0, null, List.of(), List.of(), 0,
+                missing,
+                availableCount,
+                layout,
+                sinceMs,
+                nowMs,
+                0,
+                null,
+                List.of(),
+                List.of(),
+                0,
                 List.of());
     }
 
     /**
- * Applies a chunk health event and makes the row due immediately. Clears the draining shards, which a separate event reports afterwards.
- * 
- * <p>If fewer shards are available than before, any backoff is shortened to the time that the last attempt's acknowledgements need to arrive. Until then, the nodes that received those shards still look free.
- * 
- * <p>The attempt count resets if a shard came back, or if another shard was lost while a command is in flight. {@code sinceMs} resets if all previously missing shards came back.
- * @param eventMs time of the event, Unix ms
- */
+     * Applies a chunk health event and makes the row due immediately. Clears the draining shards,
+     * which a separate event reports afterwards.
+     *
+     * <p>If fewer shards are available than before, any backoff is shortened to the time that the
+     * last attempt's acknowledgements need to arrive. Until then, the nodes that received those
+     * shards still look free.
+     *
+     * <p>The attempt count resets if a shard came back, or if another shard was lost while a
+     * command is in flight. {@code sinceMs} resets if all previously missing shards came back.
+     *
+     * @param eventMs time of the event, Unix ms
+     */
     public RepairRow withHealth(
-            List<Integer> newMissing, int newAvailableCount, ChunkLayout newLayout, long eventMs, long nowMs) {
+            List<Integer> newMissing,
+            int newAvailableCount,
+            ChunkLayout newLayout,
+            long eventMs,
+            long nowMs) {
         boolean resetAttempts =
-                !newMissing.containsAll(missing) || (inFlight != null && newAvailableCount < availableCount);
+                !newMissing.containsAll(missing)
+                        || (inFlight != null && newAvailableCount < availableCount);
         return new RepairRow(
                 newMissing,
                 newAvailableCount,
@@ -84,8 +108,9 @@ public record RepairRow(
     }
 
     /**
- * Sets the shards to copy off draining nodes and makes the row due immediately. The attempt count resets if a previously draining shard is no longer listed.
- */
+     * Sets the shards to copy off draining nodes and makes the row due immediately. The attempt
+     * count resets if a previously draining shard is no longer listed.
+     */
     public RepairRow withDraining(
             List<Integer> newDraining, int newAvailableCount, ChunkLayout newLayout, long nowMs) {
         return new RepairRow(
@@ -102,9 +127,7 @@ public record RepairRow(
                 newDraining);
     }
 
-    /**
- * Returns the indexes of the shards that are stored on some node and not missing.
- */
+    /** Returns the indexes of the shards that are stored on some node and not missing. */
     public BitSet availableShards() {
         BitSet available = new BitSet();
         for (ShardHolder holder : layout.holders()) {
@@ -117,8 +140,9 @@ public record RepairRow(
     }
 
     /**
- * Returns the missing shards that can be rebuilt. These are all of them if the chunk is decodable, and otherwise those that are the only loss in their local group.
- */
+     * Returns the missing shards that can be rebuilt. These are all of them if the chunk is
+     * decodable, and otherwise those that are the only loss in their local group.
+     */
     public List<Integer> rebuildable() {
         BitSet available = availableShards();
         return layout.scheme().isDecodable(available)
@@ -147,9 +171,7 @@ public record RepairRow(
                 draining);
     }
 
-    /**
- * Records that a command was sent. The row is due again when the command's lease ends.
- */
+    /** Records that a command was sent. The row is due again when the command's lease ends. */
     public RepairRow withSent(RepairScheduled command) {
         return new RepairRow(
                 missing,
@@ -165,9 +187,7 @@ public record RepairRow(
                 draining);
     }
 
-    /**
- * Records the shards of the in-flight command whose outcome is known.
- */
+    /** Records the shards of the in-flight command whose outcome is known. */
     public RepairRow withFinishedShards(List<Integer> indexes, List<NodeId> newFailedNodes) {
         return new RepairRow(
                 missing,
@@ -183,9 +203,7 @@ public record RepairRow(
                 draining);
     }
 
-    /**
- * Records that the in-flight command has ended.
- */
+    /** Records that the in-flight command has ended. */
     public RepairRow withEnded(List<NodeId> newFailedNodes, long backoffUntilMs, long nextMs) {
         return new RepairRow(
                 missing,

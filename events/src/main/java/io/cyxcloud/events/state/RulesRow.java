@@ -2,7 +2,5 @@ package io.cyxcloud.events.state;
 
 import io.cyxcloud.events.bucket.BucketRules;
 
-/**
- * An object partition's copy of a bucket's rules.
- */
+/** An object partition's copy of a bucket's rules. */
 public record RulesRow(BucketRules rules) {}

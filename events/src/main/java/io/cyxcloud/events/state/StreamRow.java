@@ -2,15 +2,20 @@ package io.cyxcloud.events.state;
 
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.OwnerId;
+
 import java.util.List;
 
 /**
- * The stored reference and garbage collection state of a stream. Times are Unix ms, and 0 means none.
+ * The stored reference and garbage collection state of a stream. Times are Unix ms, and 0 means
+ * none.
+ *
  * @param owners ids of the owners that currently reference the stream, sorted; usually one
- * @param sources last folded reference or release from each object partition; empty if the stream was never referenced
+ * @param sources last folded reference or release from each object partition; empty if the stream
+ *     was never referenced
  * @param chunkCount number of chunks according to the owners; 0 before the first reference
  * @param leaseEndMs deadline for committing the stream, Unix ms; 0 for no limit
- * @param placed whether the lease end comes from a placement, as opposed to an estimate from an acknowledgement
+ * @param placed whether the lease end comes from a placement, as opposed to an estimate from an
+ *     acknowledgement
  * @param checkMs when to check that the stream was committed and its chunks are durable, Unix ms
  * @param releasedMs when an owner last released the stream, Unix ms
  * @param nextChunk index at which the scan of a released stream's chunks resumes

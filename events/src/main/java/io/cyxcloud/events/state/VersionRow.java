@@ -10,24 +10,16 @@ import io.cyxcloud.events.value.VersionName.NullVersion;
 public sealed interface VersionRow permits ObjectRow, MarkerRow {
     VersionId id();
 
-    /**
- * Returns the sequence number, assigned in log order. A higher number is newer.
- */
+    /** Returns the sequence number, assigned in log order. A higher number is newer. */
     long sequence();
 
-    /**
- * Returns whether this is S3's null version. A key has at most one.
- */
+    /** Returns whether this is S3's null version. A key has at most one. */
     boolean nullVersion();
 
-    /**
- * Returns the modification time from the gateway's clock, Unix ms.
- */
+    /** Returns the modification time from the gateway's clock, Unix ms. */
     long modifiedMs();
 
-    /**
- * Returns the id of the command that wrote this row.
- */
+    /** Returns the id of the command that wrote this row. */
     CommandId lastCommand();
 
     default VersionName name() {

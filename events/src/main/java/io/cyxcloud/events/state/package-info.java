@@ -1,4 +1,4 @@
-/** Rows of the state stores: what folds of the log come to. */
+/** Rows of the state stores, which folds derive from events. */
 @NullMarked
 package io.cyxcloud.events.state;
 

@@ -1,6 +1,7 @@
 package io.cyxcloud.events.tls;
 
 import io.cyxcloud.events.value.TlsFiles;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -24,9 +25,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A validated, immutable snapshot of a process's TLS files. The private key matches the certificate, and the CA signed the revocation list. The list is the {@code .crl} file next to the CA certificate; if it is absent, nothing is revoked.
- * 
- * <p>To follow changes, poll {@link #isCurrent}, which checks only the metadata of four files, and read a new snapshot when it returns false.
+ * A validated, immutable snapshot of a process's TLS files. The private key matches the
+ * certificate, and the CA signed the revocation list. The list is the {@code .crl} file next to the
+ * CA certificate; if it is absent, nothing is revoked.
+ *
+ * <p>To follow changes, poll {@link #isCurrent}, which checks only the metadata of four files, and
+ * read a new snapshot when it returns false.
  */
 public final class TlsSnapshot {
     private final TlsFiles files;
@@ -52,9 +56,10 @@ public final class TlsSnapshot {
     }
 
     /**
- * Reads and validates the files.
- * @throws IOException if a file is unreadable or the files do not match each other
- */
+     * Reads and validates the files.
+     *
+     * @throws IOException if a file is unreadable or the files do not match each other
+     */
     public static TlsSnapshot read(TlsFiles files) throws IOException {
         // Take the stamps first, so that a change during the read is detected later.
         List<Object> stamps = stamps(files);
@@ -64,34 +69,28 @@ public final class TlsSnapshot {
             X509Certificate authority = certificates(files.authority()).getFirst();
             return new TlsSnapshot(files, stamps, chain, key, authority, revoked(files, authority));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException("cannot load the TLS files of " + files.certificate() + ": " + e.getMessage(), e);
+            throw new IOException(
+                    "cannot load the TLS files of " + files.certificate() + ": " + e.getMessage(),
+                    e);
         }
     }
 
-    /**
- * Returns whether the files are unchanged since this snapshot was read.
- */
+    /** Returns whether the files are unchanged since this snapshot was read. */
     public boolean isCurrent() throws IOException {
         return stamps(files).equals(stamps);
     }
 
-    /**
- * Returns the process's own certificate.
- */
+    /** Returns the process's own certificate. */
     public X509Certificate certificate() {
         return chain.getFirst();
     }
 
-    /**
- * Returns the chain presented to peers, starting with the process's own certificate.
- */
+    /** Returns the chain presented to peers, starting with the process's own certificate. */
     public X509Certificate[] chain() {
         return chain.toArray(X509Certificate[]::new);
     }
 
-    /**
- * Returns the private key of the process's certificate.
- */
+    /** Returns the private key of the process's certificate. */
     public PrivateKey key() {
         return key;
     }
@@ -101,15 +100,13 @@ public final class TlsSnapshot {
     }
 
     /**
- * Returns whether the certificate is revoked. It must have been issued by this snapshot's CA.
- */
+     * Returns whether the certificate is revoked. It must have been issued by this snapshot's CA.
+     */
     public boolean isRevoked(X509Certificate certificate) {
         return revoked.contains(certificate.getSerialNumber());
     }
 
-    /**
- * Returns the path of the CA's revocation list.
- */
+    /** Returns the path of the CA's revocation list. */
     public static Path revocationListPath(TlsFiles files) {
         String name = String.valueOf(files.authority().getFileName());
         int dot = name.lastIndexOf('.');
@@ -119,7 +116,11 @@ public final class TlsSnapshot {
     private static List<Object> stamps(TlsFiles files) throws IOException {
         List<Object> stamps = new ArrayList<>();
         for (Path file :
-                List.of(files.certificate(), files.key(), files.authority(), revocationListPath(files))) {
+                List.of(
+                        files.certificate(),
+                        files.key(),
+                        files.authority(),
+                        revocationListPath(files))) {
             if (Files.exists(file)) {
                 var attributes = Files.readAttributes(file, BasicFileAttributes.class);
                 stamps.add(attributes.lastModifiedTime());

@@ -1,4 +1,4 @@
-/** The TLS files of a process, read and followed; what is made of them is up to each transport. */
+/** Loads and reloads a process's TLS files, independently of the transport. */
 @NullMarked
 package io.cyxcloud.events.tls;
 

@@ -8,23 +8,24 @@ import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.StreamId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Builds record keys and maps them to partitions. Writers set the partition explicitly, so the mapping does not depend on a client's partitioner.
+ * Builds record keys and maps them to partitions. Writers set the partition explicitly, so the
+ * mapping does not depend on a client's partitioner.
  */
 public final class RecordKeys {
     private RecordKeys() {}
 
-    /**
- * Returns the first 16 bytes of the SHA-256 of the bucket id and the UTF-8 key.
- */
+    /** Returns the first 16 bytes of the SHA-256 of the bucket id and the UTF-8 key. */
     public static byte[] ofObject(BucketId bucket, String key) {
         try {
             MessageDigest sha = MessageDigest.getInstance("SHA-256");
@@ -65,8 +66,9 @@ public final class RecordKeys {
     }
 
     /**
- * Returns the partition of a record key: its last 4 bytes, unsigned, modulo the partition count.
- */
+     * Returns the partition of a record key: its last 4 bytes, unsigned, modulo the partition
+     * count.
+     */
     public static int partition(byte[] key, int partitionCount) {
         // the last bytes of an id are random in every UUID version, the first are not
         int tail = 0;

@@ -2,32 +2,32 @@ package io.cyxcloud.events.topic;
 
 /**
  * An entry of the topic catalogue.
+ *
  * @param name topic name on the broker
  * @param description human-readable description of the contents
  * @param valueType the sealed type or record of the values, which {@code EventSerde} encodes
  * @param partitioning partitioning scheme, which selects one of the configured partition counts
  * @param retention how long records are retained
  */
-public record Topic<T>(String name, String description, Class<T> valueType, Partitioning partitioning, TopicRetention retention) {
+public record Topic<T>(
+        String name,
+        String description,
+        Class<T> valueType,
+        Partitioning partitioning,
+        TopicRetention retention) {
     /** How a topic is partitioned. */
     public enum Partitioning {
-        /**
- * A single partition, which gives a total order.
- */
+        /** A single partition, which gives a total order. */
         ONE,
         /** By object key. */
         OBJECTS,
         /** By stream id. */
         CHUNKS,
-        /**
- * By node id, with the same partition count as {@link #CHUNKS}.
- */
+        /** By node id, with the same partition count as {@link #CHUNKS}. */
         NODES
     }
 
-    /**
- * How long records are retained.
- */
+    /** How long records are retained. */
     public enum TopicRetention {
         FOREVER,
         DAYS

@@ -10,7 +10,6 @@ import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.integrity.IntegrityEvent;
-import io.cyxcloud.events.log.SchemaAdded;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.node.MembershipCommand;
 import io.cyxcloud.events.node.NodeCommand;
@@ -22,22 +21,25 @@ import io.cyxcloud.events.quarantine.QuarantineEvent;
 import io.cyxcloud.events.repair.RepairCommand;
 import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.settlement.SettlementEvent;
-import io.cyxcloud.events.topic.Topic.TopicRetention;
 import io.cyxcloud.events.topic.Topic.Partitioning;
+import io.cyxcloud.events.topic.Topic.TopicRetention;
 import io.cyxcloud.events.usage.UsageEvent;
 import io.cyxcloud.events.value.ClusterMap;
+
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The catalogue of all topics. Topics that are read together (placements, shard events and stream events) are co-partitioned.
+ * The catalogue of all topics. Topics that are read together (placements, shard events and stream
+ * events) are co-partitioned.
  */
 public final class Topics {
     /**
- * Maximum record size, also for Kafka Streams' internal topics. An object with 10,000 parts takes up to 1.6 MB as an event or a row, and Kafka's default is 1 MiB.
- */
+     * Maximum record size, also for Kafka Streams' internal topics. An object with 10,000 parts
+     * takes up to 1.6 MB as an event or a row, and Kafka's default is 1 MiB.
+     */
     public static final int RECORD_BYTES_MAX = 2 << 20;
 
     public static final Topic<BucketCommand> BUCKET_COMMANDS =
@@ -120,7 +122,8 @@ public final class Topics {
     public static final Topic<NodeEvent> NODE_EVENTS =
             new Topic<>(
                     "cyx.node-events",
-                    "nodes joined, suspected, failed, returned, draining, offline; command outcomes",
+                    "nodes joined, suspected, failed, returned, draining, offline; command"
+                        + " outcomes",
                     NodeEvent.class,
                     Partitioning.ONE,
                     TopicRetention.FOREVER);
@@ -244,9 +247,7 @@ public final class Topics {
                     QUARANTINE,
                     LOG_INTEGRITY);
 
-    /**
- * High-volume topics, which tools show only on request.
- */
+    /** High-volume topics, which tools show only on request. */
     public static final Set<Topic<?>> HIGH_VOLUME = Set.of(HEARTBEATS, ACCESS_LOG);
 
     /**
@@ -284,8 +285,10 @@ public final class Topics {
                     .collect(Collectors.toUnmodifiableSet());
 
     /**
- * Returns whether offsets of the named topic are referenced elsewhere: in derived rows and events, or by reads as of a position. Such a topic is not transactional, so every offset has a record.
- */
+     * Returns whether offsets of the named topic are referenced elsewhere: in derived rows and
+     * events, or by reads as of a position. Such a topic is not transactional, so every offset has
+     * a record.
+     */
     public static boolean hasReferencedOffsets(String topic) {
         return WITH_REFERENCED_OFFSETS.contains(topic);
     }

@@ -1,4 +1,4 @@
-/** The topic catalogue. */
+/** The topic catalogue: names, keys, partitions and retention. */
 @NullMarked
 package io.cyxcloud.events.topic;
 

@@ -1,4 +1,4 @@
-/** Which request a thread works for, across processes. */
+/** Propagates trace context between threads and processes. */
 @NullMarked
 package io.cyxcloud.events.trace;
 

@@ -2,8 +2,10 @@ package io.cyxcloud.events.usage;
 
 /**
  * One day's usage by a tenant, or one day's service by a node.
+ *
  * @param account owner id of the tenant, or node id
- * @param byteHours stored bytes times hours, rounded down; object bytes for a tenant, shard bytes for a node
+ * @param byteHours stored bytes times hours, rounded down; object bytes for a tenant, shard bytes
+ *     for a node
  * @param requestCount successful S3 requests for a tenant, gateway reads for a node
  * @param egressBytes bytes returned by those requests
  */

@@ -4,22 +4,16 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 
-/**
- * A calendar day in UTC, such as {@code 2026-12-21}.
- */
+/** A calendar day in UTC, such as {@code 2026-12-21}. */
 public record Day(String value) implements Comparable<Day> {
     public static final long LENGTH_MS = 24 * 3_600_000L;
 
-    /**
- * Throws {@link java.time.DateTimeException} if the value is not a valid date.
- */
+    /** Throws {@link java.time.DateTimeException} if the value is not a valid date. */
     public Day {
         value = LocalDate.parse(value).toString();
     }
 
-    /**
- * Returns the day that contains a timestamp, Unix ms.
- */
+    /** Returns the day that contains a timestamp, Unix ms. */
     public static Day of(long atMs) {
         return of(LocalDate.ofInstant(Instant.ofEpochMilli(atMs), ZoneOffset.UTC));
     }
@@ -28,9 +22,7 @@ public record Day(String value) implements Comparable<Day> {
         return new Day(date.toString());
     }
 
-    /**
- * Returns the start of the day, Unix ms.
- */
+    /** Returns the start of the day, Unix ms. */
     public long beginMs() {
         return date().toEpochDay() * LENGTH_MS;
     }

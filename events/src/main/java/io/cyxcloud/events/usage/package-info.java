@@ -1,4 +1,4 @@
-/** What tenants used and nodes did, day by day. */
+/** Daily usage events for tenants and nodes. */
 @NullMarked
 package io.cyxcloud.events.usage;
 

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The administrative state that an operator set for a node, independent of its observed health.
+ *
  * @param epoch first cluster map epoch with this state
  * @param atMs when the state was set, by the membership clock, Unix ms
  * @param untilMs when the state expires, Unix ms; 0 for never
@@ -13,13 +14,12 @@ public record AdminState(
         AdminStateKind kind, long epoch, long atMs, long untilMs, @Nullable NodeId successor) {
     public AdminState {
         if ((kind == AdminStateKind.MAINTENANCE) != (untilMs > 0)) {
-            throw new IllegalArgumentException("invalid end time " + untilMs + " for admin state " + kind);
+            throw new IllegalArgumentException(
+                    "invalid end time " + untilMs + " for admin state " + kind);
         }
     }
 
-    /**
- * Creates a state without a successor.
- */
+    /** Creates a state without a successor. */
     public AdminState(AdminStateKind kind, long epoch, long atMs, long untilMs) {
         this(kind, epoch, atMs, untilMs, null);
     }

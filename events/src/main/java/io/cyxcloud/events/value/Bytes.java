@@ -17,9 +17,7 @@ public final class Bytes {
         return new Bytes(source.clone());
     }
 
-    /**
- * Copies the bytes between position and limit, without changing the buffer's position.
- */
+    /** Copies the bytes between position and limit, without changing the buffer's position. */
     public static Bytes copyOf(ByteBuffer source) {
         byte[] copy = new byte[source.remaining()];
         source.duplicate().get(copy);
@@ -38,9 +36,7 @@ public final class Bytes {
         return content.clone();
     }
 
-    /**
- * Returns a read-only view without copying.
- */
+    /** Returns a read-only view without copying. */
     public ByteBuffer toBuffer() {
         return ByteBuffer.wrap(content).asReadOnlyBuffer();
     }
@@ -59,9 +55,7 @@ public final class Bytes {
         return Arrays.hashCode(content);
     }
 
-    /**
- * Returns the bytes in hex, abbreviated if there are more than 32.
- */
+    /** Returns the bytes in hex, abbreviated if there are more than 32. */
     @Override
     public String toString() {
         return content.length <= 32

@@ -1,8 +1,6 @@
 package io.cyxcloud.events.value;
 
-/**
- * Identifies a chunk, the unit of erasure coding, by its stream and zero-based index.
- */
+/** Identifies a chunk, the unit of erasure coding, by its stream and zero-based index. */
 public record ChunkId(StreamId stream, int index) {
     public ChunkId {
         if (index < 0) {

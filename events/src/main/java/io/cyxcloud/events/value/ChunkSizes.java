@@ -1,20 +1,20 @@
 package io.cyxcloud.events.value;
 
 /**
- * The plaintext sizes of a stream's chunks, except the last. Sizes are uniform if the stream's length was known in advance. Otherwise they double every {@link #CHUNKS_PER_SIZE} chunks, up to a maximum.
- * 
+ * The plaintext sizes of a stream's chunks, except the last. Sizes are uniform if the stream's
+ * length was known in advance. Otherwise they double every {@link #CHUNKS_PER_SIZE} chunks, up to a
+ * maximum.
+ *
  * <pre>
  * chunk      | 0 .. 63 | 64 .. 127 | 128 .. 191 | 192 ...
  * bytes      |  first  | 2 * first | 4 * first  | largest     (first = largest / 8)
  * </pre>
- * 
+ *
  * @param firstBytes size of the first chunks; 0 if the stream is empty
  * @param largestBytes {@code firstBytes} for uniform sizes, otherwise that times a power of two
  */
 public record ChunkSizes(int firstBytes, int largestBytes) {
-    /**
- * Number of chunks after which the size doubles.
- */
+    /** Number of chunks after which the size doubles. */
     public static final int CHUNKS_PER_SIZE = 64;
 
     public ChunkSizes {
@@ -33,16 +33,12 @@ public record ChunkSizes(int firstBytes, int largestBytes) {
         return new ChunkSizes(bytes, bytes);
     }
 
-    /**
- * Returns the size of a chunk that is not the last one.
- */
+    /** Returns the size of a chunk that is not the last one. */
     public int sizeBytes(long index) {
         return firstBytes << Math.min(doublings(), index / CHUNKS_PER_SIZE);
     }
 
-    /**
- * Returns the offset of a chunk within the stream.
- */
+    /** Returns the offset of a chunk within the stream. */
     public long startBytes(long index) {
         long start = 0;
         long remaining = index;
@@ -54,9 +50,7 @@ public record ChunkSizes(int firstBytes, int largestBytes) {
         return start + remaining * largestBytes;
     }
 
-    /**
- * Returns the index of the chunk that contains a byte offset. The stream must not be empty.
- */
+    /** Returns the index of the chunk that contains a byte offset. The stream must not be empty. */
     public long indexOf(long offset) {
         long index = 0;
         long remaining = offset;
@@ -71,9 +65,7 @@ public record ChunkSizes(int firstBytes, int largestBytes) {
         return index + remaining / largestBytes;
     }
 
-    /**
- * Returns the number of chunks in a stream of the given length.
- */
+    /** Returns the number of chunks in a stream of the given length. */
     public long count(long lengthBytes) {
         return lengthBytes == 0 ? 0 : indexOf(lengthBytes - 1) + 1;
     }

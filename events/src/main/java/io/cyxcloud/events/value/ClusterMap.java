@@ -5,6 +5,7 @@ import java.util.Optional;
 
 /**
  * The nodes of the cluster, sorted by id. Every change creates a new epoch.
+ *
  * @param rebalancePaused whether an operator has paused rebalancing
  */
 public record ClusterMap(long epoch, List<NodeInfo> nodes, boolean rebalancePaused) {
@@ -19,9 +20,7 @@ public record ClusterMap(long epoch, List<NodeInfo> nodes, boolean rebalancePaus
         }
     }
 
-    /**
- * Creates a map in which rebalancing is not paused.
- */
+    /** Creates a map in which rebalancing is not paused. */
     public ClusterMap(long epoch, List<NodeInfo> nodes) {
         this(epoch, nodes, false);
     }
@@ -31,8 +30,8 @@ public record ClusterMap(long epoch, List<NodeInfo> nodes, boolean rebalancePaus
     }
 
     /**
- * Returns the number of nodes that serve reads and deletes but have no space for new shards.
- */
+     * Returns the number of nodes that serve reads and deletes but have no space for new shards.
+     */
     public int fullCount() {
         return (int) nodes.stream().filter(NodeInfo::full).count();
     }

@@ -2,9 +2,7 @@ package io.cyxcloud.events.value;
 
 import java.util.UUID;
 
-/**
- * Identifies a command. A retry carries the same id and has no further effect.
- */
+/** Identifies a command. A retry carries the same id and has no further effect. */
 public record CommandId(UUID value) {
     public static CommandId parse(String text) {
         return new CommandId(UUID.fromString(text));

@@ -5,15 +5,19 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A local reconstruction code (LRC). The data shards form equal groups with one local parity shard each, and global parity shards cover all data.
- * 
+ * A local reconstruction code (LRC). The data shards form equal groups with one local parity shard
+ * each, and global parity shards cover all data.
+ *
  * <pre>
  * index   0 .. k-1        k .. k+g-1            k+g .. k+g+r-1
  *         data, by group  one parity per group  global parities
  * </pre>
- * 
- * <p>The results assume a maximally recoverable code, which decodes every loss pattern that any code with these parameters can decode (Gopalan, Huang, Jenkins, Yekhanin: Explicit Maximally Recoverable Codes with Locality, 2014). Each group recovers one loss, and each available global parity recovers one more in any group.
- * 
+ *
+ * <p>The results assume a maximally recoverable code, which decodes every loss pattern that any
+ * code with these parameters can decode (Gopalan, Huang, Jenkins, Yekhanin: Explicit Maximally
+ * Recoverable Codes with Locality, 2014). Each group recovers one loss, and each available global
+ * parity recovers one more in any group.
+ *
  * @param dataShards k
  * @param groupCount g
  * @param globalParities r; less than the number of data shards in a group
@@ -26,7 +30,8 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
                 || globalParities < 1
                 || dataShards / groupCount <= globalParities) {
             throw new IllegalArgumentException(
-                    "invalid local reconstruction code: " + label(dataShards, groupCount, globalParities));
+                    "invalid local reconstruction code: "
+                            + label(dataShards, groupCount, globalParities));
         }
     }
 
@@ -36,8 +41,9 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
     }
 
     /**
- * Returns the data shards per group, which is also the number of reads to rebuild a group's only lost shard.
- */
+     * Returns the data shards per group, which is also the number of reads to rebuild a group's
+     * only lost shard.
+     */
     public int groupSize() {
         return dataShards / groupCount;
     }
@@ -48,8 +54,10 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
     }
 
     /**
- * Each further loss uses up a global parity, except the first loss in an intact group. The worst case therefore hits a group that already has a loss. If all groups are intact, one loss is free.
- */
+     * Each further loss uses up a global parity, except the first loss in an intact group. The
+     * worst case therefore hits a group that already has a loss. If all groups are intact, one loss
+     * is free.
+     */
     @Override
     public int lossesSurvived(BitSet shards) {
         int spare = spareGlobals(shards);
@@ -64,8 +72,8 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
     }
 
     /**
- * Selects the rest of the shard's group if it is available, and otherwise k independent shards.
- */
+     * Selects the rest of the shard's group if it is available, and otherwise k independent shards.
+     */
     @Override
     public Optional<BitSet> sources(int lost, BitSet held, BitSet available) {
         BitSet others = (BitSet) held.clone();
@@ -78,13 +86,14 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
         BitSet local = group(groupOf(lost));
         local.clear(lost);
         boolean fewer =
-                independent.isEmpty() || additionalReads(local, held) <= additionalReads(independent.get(), held);
+                independent.isEmpty()
+                        || additionalReads(local, held) <= additionalReads(independent.get(), held);
         return containsAll(others, local) && fewer ? Optional.of(local) : independent;
     }
 
     /**
- * Selects k independent shards, preferring held ones. Returns empty if there are fewer than k.
- */
+     * Selects k independent shards, preferring held ones. Returns empty if there are fewer than k.
+     */
     private Optional<BitSet> independent(int lost, BitSet held, BitSet available) {
         BitSet chosen = new BitSet();
         addIndependent(chosen, held, lost);
@@ -103,8 +112,9 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
     }
 
     /**
- * Returns the global parities that remain after recovering the absent shards; negative if there are too few.
- */
+     * Returns the global parities that remain after recovering the absent shards; negative if there
+     * are too few.
+     */
     private int spareGlobals(BitSet shards) {
         int needed =
                 IntStream.range(0, groupCount)
@@ -120,9 +130,7 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
         return lost.cardinality();
     }
 
-    /**
- * Returns the data shards and the local parity of a group.
- */
+    /** Returns the data shards and the local parity of a group. */
     private BitSet group(int group) {
         BitSet members = new BitSet();
         members.set(group * groupSize(), (group + 1) * groupSize());

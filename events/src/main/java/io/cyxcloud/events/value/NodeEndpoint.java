@@ -1,8 +1,6 @@
 package io.cyxcloud.events.value;
 
-/**
- * The address of a node's shard protocol server.
- */
+/** The address of a node's shard protocol server. */
 public record NodeEndpoint(String host, int port) {
     public NodeEndpoint {
         if (port < 1 || port > 65_535) {

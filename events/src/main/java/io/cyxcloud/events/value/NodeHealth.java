@@ -6,36 +6,27 @@ public enum NodeHealth {
     DEGRADED,
     SUSPECTED,
     FAILED,
-    /**
- * An operator is draining the node. It responds, and its shards are being copied elsewhere.
- */
+    /** An operator is draining the node. It responds, and its shards are being copied elsewhere. */
     DRAINING,
-    /**
- * No shard depends on the node, which may or may not respond.
- */
+    /** No shard depends on the node, which may or may not respond. */
     OFFLINE,
     /**
- * An operator put the node into maintenance. It responds but may become unreachable for a while.
- */
+     * An operator put the node into maintenance. It responds but may become unreachable for a
+     * while.
+     */
     MAINTENANCE;
 
-    /**
- * Returns whether new shards may be placed on the node.
- */
+    /** Returns whether new shards may be placed on the node. */
     public boolean acceptsShards() {
         return this == HEALTHY;
     }
 
-    /**
- * Returns whether the node's shards count as available.
- */
+    /** Returns whether the node's shards count as available. */
     public boolean shardsAvailable() {
         return this != FAILED && this != OFFLINE;
     }
 
-    /**
- * Returns whether the node is likely to respond to a read.
- */
+    /** Returns whether the node is likely to respond to a read. */
     public boolean isResponsive() {
         return switch (this) {
             case HEALTHY, DEGRADED, DRAINING, MAINTENANCE -> true;

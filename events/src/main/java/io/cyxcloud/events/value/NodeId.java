@@ -1,14 +1,10 @@
 package io.cyxcloud.events.value;
 
-/**
- * Identifies a storage node: 1 to 63 characters of {@code a-z 0-9 -}, as in a DNS label.
- */
+/** Identifies a storage node: 1 to 63 characters of {@code a-z 0-9 -}, as in a DNS label. */
 public record NodeId(String value) implements Comparable<NodeId> {
     private static final int LENGTH_MAX = 63;
 
-    /**
- * The placeholder id in commands and events that apply to the whole cluster.
- */
+    /** The placeholder id in commands and events that apply to the whole cluster. */
     public static final NodeId ALL_NODES = new NodeId("every-node");
 
     public NodeId {
@@ -18,9 +14,7 @@ public record NodeId(String value) implements Comparable<NodeId> {
         }
     }
 
-    /**
- * Validates without a regular expression, because decoding events creates many node ids.
- */
+    /** Validates without a regular expression, because decoding events creates many node ids. */
     private static boolean isAllowed(String value) {
         int length = value.length();
         if (length == 0 || length > LENGTH_MAX) {

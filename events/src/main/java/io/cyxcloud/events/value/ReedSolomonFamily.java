@@ -5,6 +5,7 @@ import java.util.Optional;
 
 /**
  * The Reed-Solomon code family: any k of the k + m shards can reconstruct the rest.
+ *
  * @param dataShards k
  * @param parityShards m
  */

@@ -1,8 +1,6 @@
 package io.cyxcloud.events.value;
 
-/**
- * Identifies a shard by its chunk and its index, from 0 to k+m-1 with data shards first.
- */
+/** Identifies a shard by its chunk and its index, from 0 to k+m-1 with data shards first. */
 public record ShardId(ChunkId chunk, int index) {
     public ShardId {
         if (index < 0 || index >= RedundancyScheme.SHARDS_MAX) {

@@ -5,9 +5,12 @@ import java.util.List;
 
 /**
  * A named redundancy scheme with placement constraints.
+ *
  * @param name S3 storage class name, such as {@code STANDARD}
- * @param perDatacenterMaxWide maximum shards per datacenter with at least {@code datacentersWide} datacenters
- * @param perDatacenterMaxNarrow maximum shards per datacenter with at least 3 but fewer than {@code datacentersWide} datacenters; with fewer than 3 there is no limit
+ * @param perDatacenterMaxWide maximum shards per datacenter with at least {@code datacentersWide}
+ *     datacenters
+ * @param perDatacenterMaxNarrow maximum shards per datacenter with at least 3 but fewer than {@code
+ *     datacentersWide} datacenters; with fewer than 3 there is no limit
  * @param datacentersMin minimum number of datacenters needed to place the class
  * @param datacentersWide number of datacenters from which the wide limit applies
  * @param datacenters sorted names of the datacenters that may store shards; empty for all
@@ -31,8 +34,9 @@ public record StorageClass(
             new StorageClass("COMPACT", RedundancyScheme.RS_4_2, 2, 2, 1);
 
     /**
- * Rebuilds a single lost shard from six others. With six or more datacenters, each stores at most three of the sixteen shards, a loss that the code always tolerates.
- */
+     * Rebuilds a single lost shard from six others. With six or more datacenters, each stores at
+     * most three of the sixteen shards, a loss that the code always tolerates.
+     */
     public static final StorageClass LOCAL =
             new StorageClass("LOCAL", RedundancyScheme.LRC_12_2_2, 3, 6, 1, 6, List.of());
 
@@ -49,9 +53,7 @@ public record StorageClass(
         }
     }
 
-    /**
- * Creates a class whose wide limit applies from four datacenters.
- */
+    /** Creates a class whose wide limit applies from four datacenters. */
     public StorageClass(
             String name,
             RedundancyScheme scheme,
@@ -69,8 +71,9 @@ public record StorageClass(
     }
 
     /**
- * Returns the rules that a chunk was placed with. A class unknown to this software has no per-datacenter limits.
- */
+     * Returns the rules that a chunk was placed with. A class unknown to this software has no
+     * per-datacenter limits.
+     */
     public static StorageClass of(String name, RedundancyScheme scheme, List<String> datacenters) {
         int total = scheme.totalShards();
         return ALL.stream()
@@ -81,8 +84,8 @@ public record StorageClass(
     }
 
     /**
- * Returns this class restricted to the given datacenters, or unrestricted if the list is empty.
- */
+     * Returns this class restricted to the given datacenters, or unrestricted if the list is empty.
+     */
     public StorageClass within(List<String> others) {
         return new StorageClass(
                 name,
@@ -94,30 +97,28 @@ public record StorageClass(
                 others);
     }
 
-    /**
- * Returns whether the datacenter may store shards.
- */
+    /** Returns whether the datacenter may store shards. */
     public boolean allows(String datacenter) {
         return datacenters.isEmpty() || datacenters.contains(datacenter);
     }
 
     /**
- * Returns the display name, including any datacenter restriction, such as {@code STANDARD@dc1+dc2}.
- */
+     * Returns the display name, including any datacenter restriction, such as {@code
+     * STANDARD@dc1+dc2}.
+     */
     public String label() {
         return datacenters.isEmpty() ? name : name + "@" + String.join("+", datacenters);
     }
 
     /**
- * Returns the maximum shards per datacenter in a cluster with these datacenters. Only allowed datacenters are counted.
- */
+     * Returns the maximum shards per datacenter in a cluster with these datacenters. Only allowed
+     * datacenters are counted.
+     */
     public int perDatacenterMax(Collection<String> distinctDatacenters) {
         return perDatacenterMax((int) distinctDatacenters.stream().filter(this::allows).count());
     }
 
-    /**
- * Returns the maximum shards per datacenter for a number of datacenters.
- */
+    /** Returns the maximum shards per datacenter for a number of datacenters. */
     public int perDatacenterMax(int datacenterCount) {
         if (datacenterCount >= datacentersWide) {
             return perDatacenterMaxWide;

@@ -2,9 +2,7 @@ package io.cyxcloud.events.value;
 
 import java.util.UUID;
 
-/**
- * Identifies the encrypted bytes of one PUT or one multipart part.
- */
+/** Identifies the encrypted bytes of one PUT or one multipart part. */
 public record StreamId(UUID value) {
     public static StreamId parse(String text) {
         return new StreamId(UUID.fromString(text));

@@ -1,12 +1,17 @@
 package io.cyxcloud.events.value;
 
 /**
- * Describes how a stream is split into chunks and encrypted. Together with the chunk placements, it is enough to read the stream.
+ * Describes how a stream is split into chunks and encrypted. Together with the chunk placements, it
+ * is enough to read the stream.
+ *
  * @param chunkSizeBytes plaintext size of the first chunks; 0 if the stream is empty
  * @param chunkCount number of chunks; 0 if the stream is empty
  * @param lengthBytes plaintext length of the stream
- * @param chunkSizeBytesMax limit up to which the chunk size doubles (see {@link ChunkSizes}); 0 in records that predate doubling, meaning {@code chunkSizeBytes}
- * @param leaseEndMs log time after which a commit is rejected and the shards of an uncommitted stream may be deleted, Unix ms; 0 in records that predate leases, whose streams are not collected
+ * @param chunkSizeBytesMax limit up to which the chunk size doubles (see {@link ChunkSizes}); 0 in
+ *     records that predate doubling, meaning {@code chunkSizeBytes}
+ * @param leaseEndMs log time after which a commit is rejected and the shards of an uncommitted
+ *     stream may be deleted, Unix ms; 0 in records that predate leases, whose streams are not
+ *     collected
  */
 public record StreamManifest(
         StreamId stream,
@@ -17,8 +22,9 @@ public record StreamManifest(
         int chunkSizeBytesMax,
         long leaseEndMs) {
     /**
- * The longest lease that a writer may take. A stream without a placement is kept longer than this.
- */
+     * The longest lease that a writer may take. A stream without a placement is kept longer than
+     * this.
+     */
     public static final long LEASE_MS_MAX = 7 * 24 * 3_600_000L;
 
     public StreamManifest {
@@ -36,9 +42,7 @@ public record StreamManifest(
         }
     }
 
-    /**
- * Creates a manifest with uniform chunk sizes and no lease.
- */
+    /** Creates a manifest with uniform chunk sizes and no lease. */
     public StreamManifest(
             StreamId stream, int chunkSizeBytes, int chunkCount, long lengthBytes, WrappedKey key) {
         this(stream, chunkSizeBytes, chunkCount, lengthBytes, key, chunkSizeBytes, 0);

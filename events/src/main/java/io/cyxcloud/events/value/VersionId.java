@@ -2,9 +2,7 @@ package io.cyxcloud.events.value;
 
 import java.util.UUID;
 
-/**
- * Identifies one version of an object.
- */
+/** Identifies one version of an object. */
 public record VersionId(UUID value) {
     public static VersionId parse(String text) {
         return new VersionId(UUID.fromString(text));

@@ -5,14 +5,13 @@ import java.util.Base64;
 import java.util.UUID;
 
 /**
- * An S3 version id: {@code null}, or 32 characters that encode the version's position among the versions of its key. Lookups and resumed listings therefore need no index.
+ * An S3 version id: {@code null}, or 32 characters that encode the version's position among the
+ * versions of its key. Lookups and resumed listings therefore need no index.
  */
 public sealed interface VersionName {
     String NULL_TEXT = "null";
 
-    /**
- * S3's null version, written while versioning was disabled or suspended.
- */
+    /** S3's null version, written while versioning was disabled or suspended. */
     record NullVersion() implements VersionName {
         @Override
         public String toString() {
@@ -20,9 +19,7 @@ public sealed interface VersionName {
         }
     }
 
-    /**
- * A version identified by its sequence number and id.
- */
+    /** A version identified by its sequence number and id. */
     record ExactVersion(long sequence, VersionId id) implements VersionName {
         public ExactVersion {
             if (sequence < 0) {
@@ -36,9 +33,7 @@ public sealed interface VersionName {
         }
     }
 
-    /**
- * Returns the version id as S3 clients see it.
- */
+    /** Returns the version id as S3 clients see it. */
     default String text() {
         return switch (this) {
             case NullVersion _ -> NULL_TEXT;
@@ -54,9 +49,10 @@ public sealed interface VersionName {
     }
 
     /**
- * Parses the format of {@link #text}.
- * @throws IllegalArgumentException if the text is not a version id
- */
+     * Parses the format of {@link #text}.
+     *
+     * @throws IllegalArgumentException if the text is not a version id
+     */
     static VersionName parse(String text) {
         if (text.equals(NULL_TEXT)) {
             return new NullVersion();

@@ -2,8 +2,10 @@ package io.cyxcloud.events.value;
 
 /**
  * A stream's data key, wrapped by a key-encryption key, and the nonce prefix of its segments.
+ *
  * @param kekId id of the key-encryption key
- * @param wrapped the data key encrypted with AES-256-GCM: a 12-byte nonce, 32 bytes and a 16-byte tag
+ * @param wrapped the data key encrypted with AES-256-GCM: a 12-byte nonce, 32 bytes and a 16-byte
+ *     tag
  * @param noncePrefix 8 random bytes; a segment's nonce is this prefix followed by a 32-bit counter
  */
 public record WrappedKey(String kekId, Bytes wrapped, Bytes noncePrefix) {

@@ -1,4 +1,7 @@
-/** Values every part shares: ids, schemes, the cluster map. Immutable, validated when built. */
+/**
+ * Immutable, validated value types shared by all modules: ids, redundancy schemes and the cluster
+ * map.
+ */
 @NullMarked
 package io.cyxcloud.events.value;
 

@@ -9,6 +9,9 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.WrappedKey;
+
+import org.junit.jupiter.api.Test;
+
 import java.math.BigInteger;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -22,11 +25,8 @@ import java.util.UUID;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
-import org.junit.jupiter.api.Test;
 
-/**
- * Tests CRC combination and S3's multipart checksums.
- */
+/** Tests CRC combination and S3's multipart checksums. */
 class CrcTest {
     private final long seed = Long.getLong("seed", System.nanoTime());
     private final Random random = new Random(seed);
@@ -58,8 +58,9 @@ class CrcTest {
     }
 
     /**
- * Compares with an independent computation of x^(8n) that uses unreflected big integers and polynomial division.
- */
+     * Compares with an independent computation of x^(8n) that uses unreflected big integers and
+     * polynomial division.
+     */
     @Test
     void combinesTebibyteLengths() {
         for (Crc crc : Crc.values()) {
@@ -113,9 +114,7 @@ class CrcTest {
         assertThat(rule.matches(computed, composite + "-3")).isFalse();
     }
 
-    /**
- * Uses the standard CRC32C check value, of "123456789", for both parts.
- */
+    /** Uses the standard CRC32C check value, of "123456789", for both parts. */
     @Test
     void computesCompositeCrc() {
         byte[] nine = {'1', '2', '3', '4', '5', '6', '7', '8', '9'};
@@ -186,9 +185,7 @@ class CrcTest {
         return ~crc;
     }
 
-    /**
- * Computes first * x^(8 length) modulo the polynomial, using unreflected big integers.
- */
+    /** Computes first * x^(8 length) modulo the polynomial, using unreflected big integers. */
     private static long shifted(Crc crc, long first, long length) {
         int bits = crc.sizeBytes() * 8;
         BigInteger modulus =

@@ -15,8 +15,8 @@ import io.cyxcloud.events.node.NodeCommand;
 import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectEvent;
-import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.query.MetadataQuery;
+import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.repair.RepairCommand;
 import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.settlement.SettlementEvent;
@@ -28,20 +28,20 @@ import io.cyxcloud.events.state.UploadRow;
 import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.usage.UsageEvent;
 import io.cyxcloud.events.value.ClusterMap;
-import java.io.ByteArrayOutputStream;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Random;
-import java.util.stream.IntStream;
+
 import org.apache.avro.io.BinaryEncoder;
 import org.apache.avro.io.EncoderFactory;
 import org.apache.avro.specific.SpecificDatumWriter;
 import org.apache.avro.specific.SpecificRecordBase;
 import org.junit.jupiter.api.Test;
 
-/**
- * Compares the direct binary encoder and decoder with the Avro library.
- */
+import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+/** Compares the direct binary encoder and decoder with the Avro library. */
 class AvroCodecTest {
     private static final int VALUES_PER_TYPE = 20;
 

@@ -3,6 +3,9 @@ package io.cyxcloud.events.codec;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.RedundancyScheme;
+
+import org.jspecify.annotations.Nullable;
+
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
@@ -14,11 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Generates random record values, retrying when a constructor rejects them.
- */
+/** Generates random record values, retrying when a constructor rejects them. */
 final class RandomRecords {
     private static final int ATTEMPTS_MAX = 3_000;
     private static final long[] NUMBERS = {0, 1, 2, 3, 63, 64, 127, 128, 8_191, 1 << 20, 1L << 40};
@@ -37,8 +37,8 @@ final class RandomRecords {
     }
 
     /**
- * Returns a random instance of a record class, or of a record that a sealed interface permits.
- */
+     * Returns a random instance of a record class, or of a record that a sealed interface permits.
+     */
     Object of(Class<?> type) {
         if (type == RedundancyScheme.class) { // random numbers rarely form a valid scheme
             return SCHEMES.get(random.nextInt(SCHEMES.size()));

@@ -3,17 +3,25 @@ package io.cyxcloud.events.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.events.log.SchemaAdded;
+import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.WriteCondition.Always;
-import io.cyxcloud.events.query.Alert;
-import io.cyxcloud.events.query.AlertKind;
 import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.SchemaAdded;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.record.TimestampType;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -26,12 +34,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.apache.kafka.common.record.TimestampType;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 
 class RecordDecoderTest {
     private static final String TOPIC = Topics.OBJECT_COMMANDS.name();
@@ -65,7 +67,9 @@ class RecordDecoderTest {
         // An older version does not know this schema and quarantines the record, so this one must.
         Alert recent = new Alert(AlertKind.CLOCK_JUMP, false, "");
         byte[] unmarked = AvroCodec.forEvents(Alert.class).encode(recent);
-        Topic<Alert> topic = new Topic<>("t", "", Alert.class, Topic.Partitioning.ONE, Topic.TopicRetention.DAYS);
+        Topic<Alert> topic =
+                new Topic<>(
+                        "t", "", Alert.class, Topic.Partitioning.ONE, Topic.TopicRetention.DAYS);
         RecordDecoder<Alert> alerts = RecordDecoder.strict(topic);
         assertThat(alerts.classify(record(0, KEY, unmarked, new RecordHeaders())))
                 .isInstanceOf(Decoded.Foreign.class);

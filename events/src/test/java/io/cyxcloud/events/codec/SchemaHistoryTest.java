@@ -2,6 +2,12 @@ package io.cyxcloud.events.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.avro.Schema;
+import org.apache.avro.SchemaCompatibility;
+import org.apache.avro.SchemaFormatter;
+import org.apache.avro.specific.SpecificData;
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,14 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.avro.Schema;
-import org.apache.avro.SchemaCompatibility;
-import org.apache.avro.SchemaFormatter;
-import org.apache.avro.specific.SpecificData;
-import org.junit.jupiter.api.Test;
 
 /**
- * Checks that every version of a schema can read every other version. A changed schema needs a new file in the history, which {@code mvn -pl events test -Dschemas.accept=true} writes.
+ * Checks that every version of a schema can read every other version. A changed schema needs a new
+ * file in the history, which {@code mvn -pl events test -Dschemas.accept=true} writes.
  */
 class SchemaHistoryTest {
     private static final Path HISTORY =
@@ -78,9 +80,7 @@ class SchemaHistoryTest {
                                 .isEqualTo(schema));
     }
 
-    /**
- * Returns the current record schemas by name.
- */
+    /** Returns the current record schemas by name. */
     private static Map<String, Schema> current() {
         Map<String, Schema> schemas = new TreeMap<>();
         try (Stream<Path> files = Files.list(Path.of("src/main/avro"))) {

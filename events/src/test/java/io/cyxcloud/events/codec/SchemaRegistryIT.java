@@ -8,6 +8,20 @@ import io.cyxcloud.events.chunk.ChunkEvent.QuorumSatisfied;
 import io.cyxcloud.events.codec.SchemaBundle.Version;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.StreamId;
+
+import org.apache.avro.Schema;
+import org.apache.avro.generic.GenericData;
+import org.apache.avro.generic.GenericDatumReader;
+import org.apache.avro.generic.GenericDatumWriter;
+import org.apache.avro.generic.GenericRecord;
+import org.apache.avro.io.DecoderFactory;
+import org.apache.avro.io.EncoderFactory;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,22 +38,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.avro.Schema;
-import org.apache.avro.generic.GenericData;
-import org.apache.avro.generic.GenericDatumReader;
-import org.apache.avro.generic.GenericDatumWriter;
-import org.apache.avro.generic.GenericRecord;
-import org.apache.avro.io.DecoderFactory;
-import org.apache.avro.io.EncoderFactory;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/**
- * Tests against a real Apicurio Registry, which {@code -Pregistry} downloads.
- */
+/** Tests against a real Apicurio Registry, which {@code -Pregistry} downloads. */
 @EnabledIfSystemProperty(
         named = "registry.home",
         matches = ".+",
@@ -94,7 +94,8 @@ class SchemaRegistryIT {
         assertThat(registry.publish(bundle)).as("again").isZero();
 
         GenericRecord external =
-                readAsExternalConsumer(new EventSerde<>(ChunkEvent.class).serializer().serialize("t", EVENT));
+                readAsExternalConsumer(
+                        new EventSerde<>(ChunkEvent.class).serializer().serialize("t", EVENT));
         assertThat(external.getSchema().getName()).isEqualTo("QuorumSatisfied");
         assertThat(external.get("storedCount")).isEqualTo(11);
 
@@ -106,9 +107,7 @@ class SchemaRegistryIT {
         assertThat(codec.decode(newer)).isEqualTo(EVENT);
     }
 
-    /**
- * Decodes a record using only the registry and the Avro library.
- */
+    /** Decodes a record using only the registry and the Avro library. */
     private static GenericRecord readAsExternalConsumer(byte[] bytes) throws Exception {
         ByteBuffer record = ByteBuffer.wrap(bytes);
         assertThat(record.get()).isZero();
@@ -120,9 +119,7 @@ class SchemaRegistryIT {
                                 .binaryDecoder(bytes, record.position(), record.remaining(), null));
     }
 
-    /**
- * Encodes the record with an extra field, under an id that the registry assigned.
- */
+    /** Encodes the record with an extra field, under an id that the registry assigned. */
     private static byte[] encodeWithNewerSchema(GenericRecord record) throws Exception {
         String more = "\"fields\":[{\"name\":\"mood\",\"type\":\"string\",\"default\":\"\"},";
         String newer = record.getSchema().toString().replaceFirst("\"fields\":\\[", more);
@@ -139,9 +136,7 @@ class SchemaRegistryIT {
         return bytes.toByteArray();
     }
 
-    /**
- * Registers a schema through the regular client API.
- */
+    /** Registers a schema through the regular client API. */
     private static int register(String schema) throws IOException, InterruptedException {
         String body =
                 "{\"artifactType\":\"AVRO\",\"firstVersion\":{\"content\":{\"contentType\":"

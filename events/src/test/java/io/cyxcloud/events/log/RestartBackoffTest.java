@@ -2,11 +2,12 @@ package io.cyxcloud.events.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 class RestartBackoffTest {
     private final AtomicLong nowNs = new AtomicLong(-5);
@@ -81,9 +82,7 @@ class RestartBackoffTest {
         backoff.backoff(new IllegalStateException("planted"));
     }
 
-    /**
- * Records a failure, advances the clock past the delay, and returns the delay in ms.
- */
+    /** Records a failure, advances the clock past the delay, and returns the delay in ms. */
     private long failAndAdvanceClock() {
         Duration pause = backoff.nextDelay();
         nowNs.addAndGet(pause.toNanos());

@@ -3,14 +3,16 @@ package io.cyxcloud.events.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Test;
+
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 
 /**
- * Tests LRC(12,2,2). Its groups are shards 0-5 with parity 12 and shards 6-11 with parity 13. Shards 14 and 15 are the global parities.
+ * Tests LRC(12,2,2). Its groups are shards 0-5 with parity 12 and shards 6-11 with parity 13.
+ * Shards 14 and 15 are the global parities.
  */
 class LocalGroupsTest {
     private static final RedundancyScheme SCHEME = RedundancyScheme.LRC_12_2_2;
@@ -37,9 +39,7 @@ class LocalGroupsTest {
         return FAMILY.sources(lost, NONE, available);
     }
 
-    /**
- * Computes the expected values from the definition, from the smallest sets to the largest.
- */
+    /** Computes the expected values from the definition, from the smallest sets to the largest. */
     @Test
     void lossesSurvivedMatchesExhaustiveSearch() {
         int[] survived = new int[1 << TOTAL];
@@ -56,8 +56,9 @@ class LocalGroupsTest {
     }
 
     /**
- * Of C(16,4) = 1820 patterns, 70 + 140 + 42 are undecodable: four, three or two losses in one group, with the rest in the global parities.
- */
+     * Of C(16,4) = 1820 patterns, 70 + 140 + 42 are undecodable: four, three or two losses in one
+     * group, with the rest in the global parities.
+     */
     @Test
     void decodesAllTripleLossesAndRecoverableQuadrupleLosses() {
         int[] decodable = new int[TOTAL + 1];
@@ -91,9 +92,7 @@ class LocalGroupsTest {
         assertThat(FAMILY.sources(2, enough, set(3)).orElseThrow().get(3)).isFalse();
     }
 
-    /**
- * Sources must exist for a decodable set, be available, and number at most k.
- */
+    /** Sources must exist for a decodable set, be available, and number at most k. */
     @Test
     void findsSourcesWheneverDecodable() {
         for (int shards = 0; shards < 1 << TOTAL; shards++) {

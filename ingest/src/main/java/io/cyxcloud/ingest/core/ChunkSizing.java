@@ -3,27 +3,20 @@ package io.cyxcloud.ingest.core;
 import io.cyxcloud.events.value.ChunkSizes;
 
 /**
- * Chooses the chunk sizes of a stream. Sizes are plaintext bytes and multiples of 64 KiB, from 256 KiB to 64 MiB. A stream shorter than one chunk becomes a single smaller chunk.
+ * Chooses the chunk sizes of a stream. Sizes are plaintext bytes and multiples of 64 KiB, from 256
+ * KiB to 64 MiB. A stream shorter than one chunk becomes a single smaller chunk.
  */
 public sealed interface ChunkSizing {
-    /**
- * Returns the sizes for a stream of known length.
- */
+    /** Returns the sizes for a stream of known length. */
     ChunkSizes ofLength(long lengthBytes);
 
-    /**
- * Returns the sizes for a stream whose length is not known in advance.
- */
+    /** Returns the sizes for a stream whose length is not known in advance. */
     ChunkSizes ofUnknownLength();
 
-    /**
- * Returns the largest chunk size that this policy produces.
- */
+    /** Returns the largest chunk size that this policy produces. */
     int chunkSizeBytesMax();
 
-    /**
- * Uses the same size for every chunk.
- */
+    /** Uses the same size for every chunk. */
     record Fixed(int chunkSizeBytes) implements ChunkSizing {
         public Fixed {
             requireValid("chunk size", chunkSizeBytes);
@@ -46,19 +39,21 @@ public sealed interface ChunkSizing {
     }
 
     /**
- * Sizes chunks by the bandwidth-delay product of the path to the nodes, so that one chunk is in flight while the next is encoded. Aims for at most {@link #CHUNK_COUNT_MAX} chunks.
- * 
- * <pre>
- * bdp = bandwidth * latency
- * chunks = clamp(length / bdp, 10, 1000)
- * size = clamp(length / chunks, min, max), rounded up to a multiple of 64 KiB
- * </pre>
- * 
- * @param bandwidthBytesPerSecond the bandwidth of the path to the nodes
- * @param latencyMs the response time of a node
- * @param chunkSizeBytesMin the size below which extra requests cost more than the overlap gains
- * @param chunkSizeBytesUnknown the initial size for a stream of unknown length; doubles every 64 chunks
- */
+     * Sizes chunks by the bandwidth-delay product of the path to the nodes, so that one chunk is in
+     * flight while the next is encoded. Aims for at most {@link #CHUNK_COUNT_MAX} chunks.
+     *
+     * <pre>
+     * bdp = bandwidth * latency
+     * chunks = clamp(length / bdp, 10, 1000)
+     * size = clamp(length / chunks, min, max), rounded up to a multiple of 64 KiB
+     * </pre>
+     *
+     * @param bandwidthBytesPerSecond the bandwidth of the path to the nodes
+     * @param latencyMs the response time of a node
+     * @param chunkSizeBytesMin the size below which extra requests cost more than the overlap gains
+     * @param chunkSizeBytesUnknown the initial size for a stream of unknown length; doubles every
+     *     64 chunks
+     */
     record BandwidthDelay(
             long bandwidthBytesPerSecond,
             int latencyMs,
@@ -84,7 +79,12 @@ public sealed interface ChunkSizing {
                             && latencyMs <= LATENCY_MS_MAX;
             if (!valid) {
                 throw new IllegalArgumentException(
-                        "invalid chunk sizing: %d to %d bytes per chunk, %d bytes per second, %d ms latency".formatted(chunkSizeBytesMin, chunkSizeBytesMax, bandwidthBytesPerSecond, latencyMs));
+                        "invalid chunk sizing: %d to %d bytes per chunk, %d bytes per second, %d ms latency"
+                                .formatted(
+                                        chunkSizeBytesMin,
+                                        chunkSizeBytesMax,
+                                        bandwidthBytesPerSecond,
+                                        latencyMs));
             }
         }
 

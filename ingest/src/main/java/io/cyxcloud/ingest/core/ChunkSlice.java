@@ -2,6 +2,7 @@ package io.cyxcloud.ingest.core;
 
 /**
  * A plaintext range within one chunk.
+ *
  * @param streamIndex the position of the stream in the list being read
  * @param chunkIndex the chunk's index in that stream
  * @param from the first byte within the chunk

@@ -1,10 +1,12 @@
 package io.cyxcloud.ingest.core;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /**
- * Iterates chunk by chunk over a range of concatenated streams. Memory use does not depend on the length of the range. Not thread-safe.
+ * Iterates chunk by chunk over a range of concatenated streams. Memory use does not depend on the
+ * length of the range. Not thread-safe.
  */
 public final class SliceCursor {
     private final List<ChunkPlan> streams;
@@ -13,10 +15,11 @@ public final class SliceCursor {
     private long at; // offset within the current stream
 
     /**
- * Creates a cursor at the start of the range.
- * @param offset the first byte, counted from the start of the first stream
- * @throws IndexOutOfBoundsException if the range is not within the streams
- */
+     * Creates a cursor at the start of the range.
+     *
+     * @param offset the first byte, counted from the start of the first stream
+     * @throws IndexOutOfBoundsException if the range is not within the streams
+     */
     public SliceCursor(List<ChunkPlan> streams, long offset, long length) {
         long total = 0;
         for (ChunkPlan stream : streams) {
@@ -31,9 +34,11 @@ public final class SliceCursor {
     }
 
     /**
- * Returns the next slice, or null at the end of the range.
- * @param bytesMax the approximate maximum length; a shortened slice ends on a segment boundary, and limits below one segment are raised to one segment
- */
+     * Returns the next slice, or null at the end of the range.
+     *
+     * @param bytesMax the approximate maximum length; a shortened slice ends on a segment boundary,
+     *     and limits below one segment are raised to one segment
+     */
     public @Nullable ChunkSlice next(int bytesMax) {
         if (remainingBytes == 0) {
             return null;

@@ -1,4 +1,4 @@
-/** How streams are cut and where a byte of them is: pure functions. */
+/** Chunk and shard geometry: how a stream is split and where each byte is stored. Pure. */
 @NullMarked
 package io.cyxcloud.ingest.core;
 

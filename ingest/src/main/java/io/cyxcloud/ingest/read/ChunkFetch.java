@@ -5,11 +5,16 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CodeFamily;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.ShardId;
-import io.cyxcloud.ingest.IngestException;
 import io.cyxcloud.ingest.core.ShardRange;
+import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCountUtil;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.InterruptedIOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
@@ -21,21 +26,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.IntFunction;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Fetches shard ranges of one chunk. If a shard is missing, corrupt or slow, its range is reconstructed from the same offsets of other shards. One virtual thread runs the fetch and owns its state. Responses arrive through a mailbox.
- * 
- * <p>A range is satisfied when its own bytes have arrived, or when the code family can reconstruct it from the ranges received. If a range is not satisfied and no timely read of its own shard is in flight, the fetch reads as many other shards as needed. A failed read of a shard is never retried on the same node, so the fetch always terminates.
+ * Fetches shard ranges of one chunk. If a shard is missing, corrupt or slow, its range is
+ * reconstructed from the same offsets of other shards. One virtual thread runs the fetch and owns
+ * its state. Responses arrive through a mailbox.
+ *
+ * <p>A range is satisfied when its own bytes have arrived, or when the code family can reconstruct
+ * it from the ranges received. If a range is not satisfied and no timely read of its own shard is
+ * in flight, the fetch reads as many other shards as needed. A failed read of a shard is never
+ * retried on the same node, so the fetch always terminates.
  */
-final class ChunkFetch implements Runnable {
+public final class ChunkFetch implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkFetch.class);
 
-    /**
- * An in-flight read. {@code late} is set once the read has been hedged.
- */
+    /** An in-flight read. {@code late} is set once the read has been hedged. */
     private static final class Read {
         final ShardRange range;
         final NodeInfo node;
@@ -53,9 +58,7 @@ final class ChunkFetch implements Runnable {
 
     private record Piece(ShardRange range, ByteBuf bytes) {}
 
-    /**
- * The bytes or the failure of a read. If both are null, the fetch was cancelled.
- */
+    /** The bytes or the failure of a read. If both are null, the fetch was cancelled. */
     private record Response(
             @Nullable Read read, @Nullable ByteBuf bytes, @Nullable Throwable failure) {}
 
@@ -72,11 +75,12 @@ final class ChunkFetch implements Runnable {
     private final List<Piece> pieces = new ArrayList<>();
 
     /**
- * Creates a fetch.
- * @param neededRanges ranges of distinct shards, in shard order
- * @param bad shards that must not be read
- */
-    ChunkFetch(
+     * Creates a fetch.
+     *
+     * @param neededRanges ranges of distinct shards, in shard order
+     * @param bad shards that must not be read
+     */
+    public ChunkFetch(
             ChunkLocation location,
             List<ShardRange> neededRanges,
             Set<ShardSources.Excluded> bad,
@@ -89,23 +93,26 @@ final class ChunkFetch implements Runnable {
     }
 
     /**
- * Returns the most memory that a fetch of these ranges can use: the widest range from every shard.
- */
-    static long bytesMax(ChunkLocation location, List<ShardRange> neededRanges) {
+     * Returns the most memory that a fetch of these ranges can use: the widest range from every
+     * shard.
+     */
+    public static long bytesMax(ChunkLocation location, List<ShardRange> neededRanges) {
         int widest = neededRanges.stream().mapToInt(ShardRange::length).max().orElse(0);
         return (long) widest * location.scheme().totalShards();
     }
 
-    ChunkFetch start() {
+    public ChunkFetch start() {
         var _ = Thread.ofVirtual().name("fetch-" + chunk()).start(this);
         return this;
     }
 
     /**
- * Waits for the bytes, which the caller must close. The caller must cancel the fetch even if this method throws because of an interrupt.
- * @throws IngestException {@code UNREADABLE} if too few shards are reachable
- */
-    ChunkPieces await() throws InterruptedIOException {
+     * Waits for the bytes, which the caller must close. The caller must cancel the fetch even if
+     * this method throws because of an interrupt.
+     *
+     * @throws IngestException {@code UNREADABLE} if too few shards are reachable
+     */
+    public ChunkPieces await() throws InterruptedIOException {
         try {
             ChunkPieces pieces = result.get();
             delivered = true;
@@ -121,9 +128,10 @@ final class ChunkFetch implements Runnable {
     }
 
     /**
- * Stops the fetch asynchronously and releases the received bytes, unless {@link #await} has already returned them.
- */
-    void cancel() {
+     * Stops the fetch asynchronously and releases the received bytes, unless {@link #await} has
+     * already returned them.
+     */
+    public void cancel() {
         if (delivered) {
             return;
         }
@@ -151,7 +159,8 @@ final class ChunkFetch implements Runnable {
                     inFlight.forEach(read -> read.late |= now - read.startedNanos >= lateNanos);
                 } else if (!accept(response)) {
                     throw new IngestException(
-                            IngestException.Kind.UNREADABLE, "the read of " + chunk() + " was cancelled");
+                            IngestException.Kind.UNREADABLE,
+                            "the read of " + chunk() + " was cancelled");
                 }
             }
             result.complete(assemble());
@@ -174,12 +183,11 @@ final class ChunkFetch implements Runnable {
 
     private boolean isSatisfied(ShardRange needed) {
         return direct(needed) != null
-                || family.sources(needed.index(), otherShardsCovering(needed), new BitSet()).isPresent();
+                || family.sources(needed.index(), otherShardsCovering(needed), new BitSet())
+                        .isPresent();
     }
 
-    /**
- * Returns the piece read from the range's own shard, or null if it has not arrived.
- */
+    /** Returns the piece read from the range's own shard, or null if it has not arrived. */
     private @Nullable Piece direct(ShardRange needed) {
         for (Piece piece : pieces) {
             if (piece.range().index() == needed.index() && piece.range().spans(needed)) {
@@ -189,9 +197,7 @@ final class ChunkFetch implements Runnable {
         return null;
     }
 
-    /**
- * Returns the other shards whose received bytes cover the range.
- */
+    /** Returns the other shards whose received bytes cover the range. */
     private BitSet otherShardsCovering(ShardRange needed) {
         BitSet found = new BitSet();
         for (Piece piece : pieces) {
@@ -204,8 +210,8 @@ final class ChunkFetch implements Runnable {
     }
 
     /**
- * Starts enough reads to satisfy the range, assuming that every read that is not late succeeds.
- */
+     * Starts enough reads to satisfy the range, assuming that every read that is not late succeeds.
+     */
     private void ensureReadsFor(ShardRange needed) {
         if (direct(needed) != null || isReading(needed.index(), needed)) {
             return;
@@ -226,8 +232,9 @@ final class ChunkFetch implements Runnable {
     }
 
     /**
- * Reads enough additional shards to satisfy the range together with the expected ones. If no set is enough, reads all candidates and returns false.
- */
+     * Reads enough additional shards to satisfy the range together with the expected ones. If no
+     * set is enough, reads all candidates and returns false.
+     */
     private boolean startOthers(
             ShardRange needed, BitSet expected, IntFunction<@Nullable NodeInfo> nodes) {
         BitSet candidates = new BitSet();
@@ -250,9 +257,7 @@ final class ChunkFetch implements Runnable {
                         !read.late && read.range.index() == index && read.range.spans(columns));
     }
 
-    /**
- * Starts a read, unless the node is null or the same read is already in flight.
- */
+    /** Starts a read, unless the node is null or the same read is already in flight. */
     private boolean start(ShardRange range, @Nullable NodeInfo node) {
         if (node == null || isRequested(range, node)) {
             return false;
@@ -278,9 +283,7 @@ final class ChunkFetch implements Runnable {
                                 && read.range.spans(range));
     }
 
-    /**
- * Processes a response. Returns false if it is the cancellation signal.
- */
+    /** Processes a response. Returns false if it is the cancellation signal. */
     private boolean accept(Response response) {
         Read read = response.read();
         if (read == null) {
@@ -314,9 +317,7 @@ final class ChunkFetch implements Runnable {
         }
     }
 
-    /**
- * Returns one buffer per needed range, either as received or reconstructed.
- */
+    /** Returns one buffer per needed range, either as received or reconstructed. */
     private ChunkPieces assemble() {
         List<ByteBuf> out = new ArrayList<>(neededRanges.size());
         try {
@@ -354,18 +355,14 @@ final class ChunkFetch implements Runnable {
         }
     }
 
-    /**
- * Returns an unretained slice of the piece that covers the range.
- */
+    /** Returns an unretained slice of the piece that covers the range. */
     private static ByteBuf columns(Piece piece, ShardRange needed) {
         ByteBuf bytes = piece.bytes();
         return bytes.slice(
                 bytes.readerIndex() + needed.offset() - piece.range().offset(), needed.length());
     }
 
-    /**
- * Returns the indexes of the shards from which bytes were received.
- */
+    /** Returns the indexes of the shards from which bytes were received. */
     private List<Integer> receivedShards() {
         return pieces.stream().map(piece -> piece.range().index()).distinct().sorted().toList();
     }
@@ -375,7 +372,15 @@ final class ChunkFetch implements Runnable {
         int k = location.scheme().readQuorum();
         return new IngestException(
                 IngestException.Kind.UNREADABLE,
-                "chunk %d of %s: %d of %d shards are readable, %s".formatted(chunk().index(), chunk().stream(), receivedCount, family.totalShards(), receivedCount < k ? k + " are needed" : "which " + family.label() + " cannot decode"));
+                "chunk %d of %s: %d of %d shards are readable, %s"
+                        .formatted(
+                                chunk().index(),
+                                chunk().stream(),
+                                receivedCount,
+                                family.totalShards(),
+                                receivedCount < k
+                                        ? k + " are needed"
+                                        : "which " + family.label() + " cannot decode"));
     }
 
     private ChunkId chunk() {

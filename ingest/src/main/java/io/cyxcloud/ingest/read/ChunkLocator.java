@@ -2,20 +2,20 @@ package io.cyxcloud.ingest.read;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.StreamManifest;
-import io.cyxcloud.ingest.ChunkDirectory;
-import io.cyxcloud.ingest.IngestException;
+import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.core.ChunkPlan;
+import io.cyxcloud.ingest.error.IngestException;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Looks up chunk locations in batches, so that a long read needs few metadata queries. Chunks must be requested in ascending order. Not thread-safe.
+ * Looks up chunk locations in batches, so that a long read needs few metadata queries. Chunks must
+ * be requested in ascending order. Not thread-safe.
  */
 final class ChunkLocator {
-    /**
- * With 4 MiB chunks, this is one query per 256 MiB and a response of about 64 KiB.
- */
+    /** With 4 MiB chunks, this is one query per 256 MiB and a response of about 64 KiB. */
     private static final int BATCH = 64;
 
     private final ChunkDirectory directory;
@@ -27,9 +27,10 @@ final class ChunkLocator {
     private int batchEnd;
 
     /**
- * Creates a locator for one read.
- * @param end the end of the read (exclusive), counted from the start of the first stream
- */
+     * Creates a locator for one read.
+     *
+     * @param end the end of the read (exclusive), counted from the start of the first stream
+     */
     ChunkLocator(
             ChunkDirectory directory,
             List<StreamManifest> streams,
@@ -42,9 +43,10 @@ final class ChunkLocator {
     }
 
     /**
- * Returns the location of a chunk.
- * @throws IngestException {@code UNREADABLE} if the event log has no placement for it
- */
+     * Returns the location of a chunk.
+     *
+     * @throws IngestException {@code UNREADABLE} if the event log has no placement for it
+     */
     ChunkLocation locate(int streamIndex, int chunk) {
         StreamManifest stream = streams.get(streamIndex);
         if (streamIndex != batchStream || chunk >= batchEnd) {
@@ -60,14 +62,13 @@ final class ChunkLocator {
         if (location == null) {
             throw new IngestException(
                     IngestException.Kind.UNREADABLE,
-                    "chunk %d of %s has no placement in the event log".formatted(chunk, stream.stream()));
+                    "chunk %d of %s has no placement in the event log"
+                            .formatted(chunk, stream.stream()));
         }
         return location;
     }
 
-    /**
- * Returns the last chunk of the stream that the read touches.
- */
+    /** Returns the last chunk of the stream that the read touches. */
     private int lastChunk(int streamIndex) {
         long before = 0;
         for (int i = 0; i < streamIndex; i++) {

@@ -7,12 +7,15 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
+
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 
 /**
- * Identifies corrupt shards when a chunk passes every transport checksum but fails authentication. Reads each shard of the chunk in turn and compares its hash with the hash recorded when it was stored. Stateless.
+ * Identifies corrupt shards when a chunk passes every transport checksum but fails authentication.
+ * Reads each shard of the chunk in turn and compares its hash with the hash recorded when it was
+ * stored. Stateless.
  */
 final class CorruptShardFinder {
     private final ReaderDependencies parts;
@@ -21,16 +24,15 @@ final class CorruptShardFinder {
         this.parts = parts;
     }
 
-    /**
- * Reports and returns the shards that do not match their recorded hash.
- */
+    /** Reports and returns the shards that do not match their recorded hash. */
     Set<ShardSources.Excluded> badShards(ChunkLocation location) {
         Set<ShardSources.Excluded> bad = new HashSet<>();
         for (ShardLocation shard : location.shards()) {
             parts.directory()
                     .node(shard.node())
                     .filter(node -> !matches(location, shard, node))
-                    .ifPresent(node -> bad.add(new ShardSources.Excluded(shard.index(), node.id())));
+                    .ifPresent(
+                            node -> bad.add(new ShardSources.Excluded(shard.index(), node.id())));
         }
         return bad;
     }

@@ -4,23 +4,23 @@ import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.object.StreamLabel;
 import io.cyxcloud.ingest.core.ChunkGeometry;
 import io.cyxcloud.ingest.core.LabelFooter;
-import io.cyxcloud.ingest.seal.LabelCipher;
+import io.cyxcloud.ingest.keys.LabelCipher;
+
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Reads the stream labels stored in chunks, for recovery after metadata is lost. Thread-safe.
- */
+/** Reads the stream labels stored in chunks, for recovery after metadata is lost. Thread-safe. */
 public final class LabelReader {
     private final ReaderDependencies parts;
     private final LabelCipher labels;
 
     /**
- * A chunk's label and footer.
- * @param plainBytes the plaintext length of the chunk
- * @param last whether this is the last chunk of its stream
- */
+     * A chunk's label and footer.
+     *
+     * @param plainBytes the plaintext length of the chunk
+     * @param last whether this is the last chunk of its stream
+     */
     public record LabelledChunk(StreamLabel label, int plainBytes, boolean last) {}
 
     LabelReader(ReaderDependencies parts, LabelCipher labels) {
@@ -29,10 +29,13 @@ public final class LabelReader {
     }
 
     /**
- * Reads the label at the end of a chunk.
- * @return empty if the chunk has no label, or was encoded with a different scheme than {@code location} states
- * @throws io.cyxcloud.ingest.IngestException {@code UNREADABLE}, or {@code KEY} if the label is encrypted with an unknown key
- */
+     * Reads the label at the end of a chunk.
+     *
+     * @return empty if the chunk has no label, or was encoded with a different scheme than {@code
+     *     location} states
+     * @throws io.cyxcloud.ingest.error.IngestException {@code UNREADABLE}, or {@code KEY} if the
+     *     label is encrypted with an unknown key
+     */
     public Optional<LabelledChunk> read(ChunkLocation location) throws IOException {
         int end = location.shardSizeBytes() * location.scheme().dataShards();
         int footerAt = end - LabelFooter.BYTES;

@@ -1,23 +1,22 @@
 package io.cyxcloud.ingest.read;
 
 import io.cyxcloud.events.value.StreamManifest;
-import io.cyxcloud.ingest.BodySink;
-import io.cyxcloud.ingest.ChunkDirectory;
-import io.cyxcloud.ingest.IngestConfig;
-import io.cyxcloud.ingest.StreamReader;
-import io.cyxcloud.ingest.seal.KeyChoice;
-import io.cyxcloud.ingest.seal.KeyProvider;
-import io.cyxcloud.ingest.seal.KeyRing;
-import io.cyxcloud.ingest.seal.LabelCipher;
+import io.cyxcloud.ingest.api.BodySink;
+import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.api.IngestConfig;
+import io.cyxcloud.ingest.api.StreamReader;
+import io.cyxcloud.ingest.crypto.KeyProvider;
+import io.cyxcloud.ingest.keys.KeyChoice;
+import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.ingest.keys.LabelCipher;
 import io.cyxcloud.ingest.shards.ShardFailureReporter;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.shards.Workspace;
+
 import java.io.IOException;
 import java.util.List;
 
-/**
- * Reads streams by running a {@link RangeRead} per call. Thread-safe.
- */
+/** Reads streams by running a {@link RangeRead} per call. Thread-safe. */
 public final class PrefetchingReader implements StreamReader {
     private final IngestConfig config;
     private final KeyRing ring;
@@ -61,9 +60,7 @@ public final class PrefetchingReader implements StreamReader {
         return new PrefetchingReader(config, ring, choice.of(ring), parts);
     }
 
-    /**
- * Returns a reader for the stream labels stored in chunks.
- */
+    /** Returns a reader for the stream labels stored in chunks. */
     public LabelReader labels() {
         return new LabelReader(parts, new LabelCipher(ring));
     }

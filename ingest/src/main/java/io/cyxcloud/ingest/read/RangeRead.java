@@ -2,35 +2,39 @@ package io.cyxcloud.ingest.read;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.StreamManifest;
-import io.cyxcloud.ingest.BodySink;
-import io.cyxcloud.ingest.IngestException;
+import io.cyxcloud.ingest.api.BodySink;
 import io.cyxcloud.ingest.core.ChunkGeometry;
 import io.cyxcloud.ingest.core.ChunkPlan;
 import io.cyxcloud.ingest.core.ChunkSlice;
 import io.cyxcloud.ingest.core.ReadSliceSizer;
 import io.cyxcloud.ingest.core.ShardRange;
 import io.cyxcloud.ingest.core.SliceCursor;
-import io.cyxcloud.ingest.seal.KeyProvider;
+import io.cyxcloud.ingest.crypto.KeyProvider;
+import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.shards.ByteBudget;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Performs one range read. A few chunks are prefetched while the calling thread decrypts the first and writes it to the sink. That thread owns all state.
- * 
- * <p>Only the first chunk waits for memory. Later chunks are prefetched only if memory is spare, so a read that waits for memory holds none. While memory is scarce, a read that is blocked on its sink also releases its memory.
+ * Performs one range read. A few chunks are prefetched while the calling thread decrypts the first
+ * and writes it to the sink. That thread owns all state.
+ *
+ * <p>Only the first chunk waits for memory. Later chunks are prefetched only if memory is spare, so
+ * a read that waits for memory holds none. While memory is scarce, a read that is blocked on its
+ * sink also releases its memory.
  */
 final class RangeRead {
-    private record PlannedChunk(ChunkSlice slice, ChunkLocation location, List<ShardRange> ranges) {}
+    private record PlannedChunk(
+            ChunkSlice slice, ChunkLocation location, List<ShardRange> ranges) {}
 
-    /**
- * An in-flight chunk fetch and its memory reservation.
- */
+    /** An in-flight chunk fetch and its memory reservation. */
     private record Prefetch(PlannedChunk planned, ByteBudget.Lease lease, ChunkFetch fetch) {}
 
     private final List<StreamManifest> streams;
@@ -65,9 +69,7 @@ final class RangeRead {
         planRest();
     }
 
-    /**
- * Restarts planning after the delivered bytes. No fetch may be in flight.
- */
+    /** Restarts planning after the delivered bytes. No fetch may be in flight. */
     private void planRest() {
         cursor = new SliceCursor(plans, offset + deliveredBytes, length - deliveredBytes);
         locator = new ChunkLocator(parts.directory(), streams, plans, offset + length);
@@ -136,7 +138,8 @@ final class RangeRead {
         if (tailBytes < 0) {
             throw new IngestException(
                     IngestException.Kind.CORRUPT,
-                    "chunk %s has %d bytes according to its placement but %d according to its manifest".formatted(location.chunk(), location.lengthBytes(), sealedBytes));
+                    "chunk %s has %d bytes according to its placement but %d according to its manifest"
+                            .formatted(location.chunk(), location.lengthBytes(), sealedBytes));
         }
         var geometry = new ChunkGeometry(chunkBytes, location.scheme().dataShards(), tailBytes);
         return new PlannedChunk(slice, location, geometry.shardRanges(slice.from(), slice.to()));
@@ -179,8 +182,9 @@ final class RangeRead {
     }
 
     /**
- * Handles backpressure from the sink. If memory is scarce, drops the fetched data, which is fetched again when the sink resumes.
- */
+     * Handles backpressure from the sink. If memory is scarce, drops the fetched data, which is
+     * fetched again when the sink resumes.
+     */
     private void releaseMemory(ChunkPieces pieces) {
         if (parts.workspace().budget().isScarce()) {
             pieces.close();
@@ -189,19 +193,24 @@ final class RangeRead {
     }
 
     /**
- * Handles a tag mismatch that no checksum detected by locating the corrupt shards and fetching again without them.
- */
-    private void retryWithoutCorruptShards(PlannedChunk planned, int segment, SegmentDecryptor decryptor, BodySink sink)
+     * Handles a tag mismatch that no checksum detected by locating the corrupt shards and fetching
+     * again without them.
+     */
+    private void retryWithoutCorruptShards(
+            PlannedChunk planned, int segment, SegmentDecryptor decryptor, BodySink sink)
             throws IOException {
-        Set<ShardSources.Excluded> bad = new CorruptShardFinder(parts).badShards(planned.location());
+        Set<ShardSources.Excluded> bad =
+                new CorruptShardFinder(parts).badShards(planned.location());
         ChunkFetch again = fetch(planned, bad);
         try (ChunkPieces pieces = again.await()) {
-            if (decryptor.decrypt(planned.slice(), pieces, segment, sink) == SegmentDecryptor.ALL_DECRYPTED) {
+            if (decryptor.decrypt(planned.slice(), pieces, segment, sink)
+                    == SegmentDecryptor.ALL_DECRYPTED) {
                 return;
             }
         }
         throw new IngestException(
                 IngestException.Kind.CORRUPT,
-                "segment %d of chunk %s does not match its authentication tag".formatted(segment, planned.location().chunk()));
+                "segment %d of chunk %s does not match its authentication tag"
+                        .formatted(segment, planned.location().chunk()));
     }
 }

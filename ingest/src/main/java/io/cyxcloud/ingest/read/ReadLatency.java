@@ -5,9 +5,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Computes the hedge delay for shard reads: three times the p95 of the last 256 reads, clamped to the configured bounds. The p95 is recomputed every 32 reads. Thread-safe and lock-free.
+ * Computes the hedge delay for shard reads: three times the p95 of the last 256 reads, clamped to
+ * the configured bounds. The p95 is recomputed every 32 reads. Thread-safe and lock-free.
  */
-final class ReadLatency {
+public final class ReadLatency {
     private static final int WINDOW = 256; // must be a power of two
     private static final int RECOMPUTE_EVERY = 32;
 
@@ -17,10 +18,11 @@ final class ReadLatency {
     private final AtomicInteger count = new AtomicInteger();
     private volatile long hedgeDelayNanos;
 
-    ReadLatency(int minMs, int maxMs) {
+    public ReadLatency(int minMs, int maxMs) {
         this.minNanos = minMs * 1_000_000L;
         this.maxNanos = maxMs * 1_000_000L;
-        // Start at the maximum, because connections and code are still cold and each hedge costs a read.
+        // Start at the maximum, because connections and code are still cold and each hedge costs a
+        // read.
         this.hedgeDelayNanos = maxNanos;
     }
 

@@ -1,14 +1,12 @@
 package io.cyxcloud.ingest.read;
 
-import io.cyxcloud.ingest.ChunkDirectory;
+import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.shards.ShardFailureReporter;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.shards.Workspace;
 
-/**
- * The dependencies shared by all fetches of a reader.
- */
-record ReaderDependencies(
+/** The dependencies shared by all fetches of a reader. */
+public record ReaderDependencies(
         ChunkDirectory directory,
         ShardTransport transport,
         ShardFailureReporter reports,

@@ -1,30 +1,29 @@
 package io.cyxcloud.ingest.read;
 
 import io.cyxcloud.events.value.StreamManifest;
-import io.cyxcloud.ingest.BodySink;
+import io.cyxcloud.ingest.api.BodySink;
 import io.cyxcloud.ingest.core.ChunkGeometry;
 import io.cyxcloud.ingest.core.ChunkPlan;
 import io.cyxcloud.ingest.core.ChunkSlice;
-import io.cyxcloud.ingest.seal.DataKey;
-import io.cyxcloud.ingest.seal.KeyProvider;
-import io.cyxcloud.ingest.seal.SegmentCipher;
+import io.cyxcloud.ingest.crypto.DataKey;
+import io.cyxcloud.ingest.crypto.KeyProvider;
+import io.cyxcloud.ingest.crypto.SegmentCipher;
 import io.cyxcloud.ingest.shards.Workspace;
 import io.netty.buffer.ByteBuf;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Decrypts the segments of one stream and writes their plaintext to a sink. Segments are copied through two arrays, because the JDK's AES-GCM is twice as fast on arrays as on direct buffers. Closing it overwrites the key. Not thread-safe.
+ * Decrypts the segments of one stream and writes their plaintext to a sink. Segments are copied
+ * through two arrays, because the JDK's AES-GCM is twice as fast on arrays as on direct buffers.
+ * Closing it overwrites the key. Not thread-safe.
  */
 final class SegmentDecryptor implements AutoCloseable {
-    /**
- * Four segments per write reduce overhead while keeping the time to first byte low.
- */
+    /** Four segments per write reduce overhead while keeping the time to first byte low. */
     private static final int WRITE_BYTES = 4 * ChunkPlan.SEGMENT_BYTES;
 
-    /**
- * Returned by {@link #decrypt} when every segment was decrypted.
- */
+    /** Returned by {@link #decrypt} when every segment was decrypted. */
     static final int ALL_DECRYPTED = -1;
 
     private final ChunkPlan plan;
@@ -45,11 +44,14 @@ final class SegmentDecryptor implements AutoCloseable {
     }
 
     /**
- * Decrypts the segments of a slice and writes the slice's bytes to the sink.
- * @param pieces the slice's encrypted segments; closing them while the sink blocks stops the call
- * @param firstSegment the chunk's segment to start with
- * @return {@link #ALL_DECRYPTED}, or the first segment that was not decrypted because its tag did not match or the pieces were closed; all earlier segments were written
- */
+     * Decrypts the segments of a slice and writes the slice's bytes to the sink.
+     *
+     * @param pieces the slice's encrypted segments; closing them while the sink blocks stops the
+     *     call
+     * @param firstSegment the chunk's segment to start with
+     * @return {@link #ALL_DECRYPTED}, or the first segment that was not decrypted because its tag
+     *     did not match or the pieces were closed; all earlier segments were written
+     */
     int decrypt(ChunkSlice slice, ChunkPieces pieces, int firstSegment, BodySink sink)
             throws IOException {
         ChunkGeometry geometry = new ChunkGeometry(plan.chunkLengthBytes(slice.chunkIndex()), 1);

@@ -1,4 +1,4 @@
-/** Reading: ranges of chunks from the shards that answer, opened and handed on in order. */
+/** The read path: fetches shard ranges, reconstructs missing ones and decrypts them in order. */
 @NullMarked
 package io.cyxcloud.ingest.read;
 

@@ -1,21 +1,23 @@
 package io.cyxcloud.ingest.shards;
 
-import io.cyxcloud.ingest.IngestException;
+import io.cyxcloud.ingest.error.IngestException;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.InterruptedIOException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the bytes that all streams together hold in memory, using a fair semaphore in units of 4 KiB. A waiter either holds nothing or holds an idle lease. Idle leases total at most half of the budget, so waiting cannot deadlock. Thread-safe.
+ * Limits the bytes that all streams together hold in memory, using a fair semaphore in units of 4
+ * KiB. A waiter either holds nothing or holds an idle lease. Idle leases total at most half of the
+ * budget, so waiting cannot deadlock. Thread-safe.
  */
 public final class ByteBudget {
     private static final int UNIT_BYTES = 4096;
 
-    /**
- * A reservation of part of the budget. The first thread to close it releases it.
- */
+    /** A reservation of part of the budget. The first thread to close it releases it. */
     public final class Lease implements AutoCloseable {
         private final AtomicInteger units;
         private final AtomicInteger idleUnits = new AtomicInteger();
@@ -25,9 +27,11 @@ public final class ByteBudget {
         }
 
         /**
- * Releases all but the given bytes and marks the lease idle, because its stream is stalled. Idle leases may hold at most half of the budget.
- * @throws IngestException {@code OVERLOADED} if idle leases now exceed that limit
- */
+         * Releases all but the given bytes and marks the lease idle, because its stream is stalled.
+         * Idle leases may hold at most half of the budget.
+         *
+         * @throws IngestException {@code OVERLOADED} if idle leases now exceed that limit
+         */
         public void shrinkToIdle(long bytes) {
             int kept = Math.min(units(bytes), units.get());
             semaphore.release(units.getAndSet(kept) - kept);
@@ -57,9 +61,11 @@ public final class ByteBudget {
     }
 
     /**
- * Blocks until the bytes are reserved. A request larger than the budget reserves the entire budget.
- * @throws IngestException {@code OVERLOADED} on timeout
- */
+     * Blocks until the bytes are reserved. A request larger than the budget reserves the entire
+     * budget.
+     *
+     * @throws IngestException {@code OVERLOADED} on timeout
+     */
     public Lease acquire(long bytes) throws InterruptedIOException {
         int units = units(bytes);
         try {
@@ -72,12 +78,17 @@ public final class ByteBudget {
         }
         throw new IngestException(
                 IngestException.Kind.OVERLOADED,
-                "cannot reserve %d KiB of the %d KiB memory budget within %d ms".formatted(units * (UNIT_BYTES / 1024L), unitsTotal * (UNIT_BYTES / 1024L), timeoutMs));
+                "cannot reserve %d KiB of the %d KiB memory budget within %d ms"
+                        .formatted(
+                                units * (UNIT_BYTES / 1024L),
+                                unitsTotal * (UNIT_BYTES / 1024L),
+                                timeoutMs));
     }
 
     /**
- * Reserves bytes for prefetching without blocking. Returns null if another thread is waiting, or if less than half of the budget would remain free.
- */
+     * Reserves bytes for prefetching without blocking. Returns null if another thread is waiting,
+     * or if less than half of the budget would remain free.
+     */
     public @Nullable Lease tryAcquireSpare(long bytes) {
         int units = units(bytes);
         if (semaphore.availablePermits() - units < unitsTotal / 2) {
@@ -92,9 +103,7 @@ public final class ByteBudget {
         }
     }
 
-    /**
- * Returns whether more than a quarter of the budget is in use.
- */
+    /** Returns whether more than a quarter of the budget is in use. */
     public boolean isScarce() {
         return semaphore.availablePermits() < unitsTotal / 4 * 3;
     }

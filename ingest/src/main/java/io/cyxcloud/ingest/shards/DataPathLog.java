@@ -5,19 +5,19 @@ import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
+
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Appends the data path's events to the event log. Futures complete when the event is acknowledged. Thread-safe.
+ * Appends the data path's events to the event log. Futures complete when the event is acknowledged.
+ * Thread-safe.
  */
 public interface DataPathLog {
     CompletableFuture<?> append(PlacementEvent event);
 
     CompletableFuture<?> append(ShardEvent event);
 
-    /**
- * Returns an implementation backed by the real event log.
- */
+    /** Returns an implementation backed by the real event log. */
     static DataPathLog of(EventLog log) {
         return new DataPathLog() {
             @Override

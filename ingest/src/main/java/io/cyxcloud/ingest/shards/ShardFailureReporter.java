@@ -6,14 +6,19 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
-import java.util.Map;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Semaphore;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+
 /**
- * Reports shards that a read found missing or corrupt to the event log. Each event is appended on its own thread, so the read never blocks. If too many appends are pending, as when the log is unavailable, further reports are dropped; the next read detects the problem again. Each shard is reported at most once per ten seconds. Thread-safe.
+ * Reports shards that a read found missing or corrupt to the event log. Each event is appended on
+ * its own thread, so the read never blocks. If too many appends are pending, as when the log is
+ * unavailable, further reports are dropped; the next read detects the problem again. Each shard is
+ * reported at most once per ten seconds. Thread-safe.
  */
 public final class ShardFailureReporter {
     private static final Logger LOG = LoggerFactory.getLogger(ShardFailureReporter.class);

@@ -6,31 +6,31 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
+
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The data path's interface to the storage nodes. Every future completes within the transport's timeouts and fails with a {@link io.cyxcloud.shardstore.protocol.ShardException}. Asynchronous and thread-safe.
+ * The data path's interface to the storage nodes. Every future completes within the transport's
+ * timeouts and fails with a {@link io.cyxcloud.shardstore.protocol.ShardException}. Asynchronous
+ * and thread-safe.
  */
 public interface ShardTransport {
     /**
- * Stores a shard. Completes when the shard is durable on the node.
- * @param payload the shard; the transport takes one reference and releases it before completion
- */
+     * Stores a shard. Completes when the shard is durable on the node.
+     *
+     * @param payload the shard; the transport takes one reference and releases it before completion
+     */
     CompletableFuture<Void> put(NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3);
 
-    /**
- * Reads a checksum-verified range of a shard. The caller must release the buffer.
- */
+    /** Reads a checksum-verified range of a shard. The caller must release the buffer. */
     CompletableFuture<ByteBuf> get(NodeInfo node, ShardId id, int offset, int lengthBytes);
 
-    /**
- * Returns the size and hash that the node recorded when it stored the shard.
- */
+    /** Returns the size and hash that the node recorded when it stored the shard. */
     CompletableFuture<ShardStat> stat(NodeInfo node, ShardId id);
 
     /**
- * Returns a transport that uses the shard protocol. The caller keeps ownership of the client.
- */
+     * Returns a transport that uses the shard protocol. The caller keeps ownership of the client.
+     */
     static ShardTransport of(ShardClient client) {
         return new ShardTransport() {
             @Override

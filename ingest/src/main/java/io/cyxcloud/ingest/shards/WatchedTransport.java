@@ -10,6 +10,11 @@ import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
@@ -21,12 +26,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * A transport that detects unreachable nodes and reports each one periodically until it responds. Heartbeats alone do not reveal that a node is partitioned from its clients. If a node's requests fail or stall, it is probed with a request for a nonexistent shard, and any response counts as reachable. A dedicated thread probes and reports. Thread-safe.
+ * A transport that detects unreachable nodes and reports each one periodically until it responds.
+ * Heartbeats alone do not reveal that a node is partitioned from its clients. If a node's requests
+ * fail or stall, it is probed with a request for a nonexistent shard, and any response counts as
+ * reachable. A dedicated thread probes and reports. Thread-safe.
  */
 public final class WatchedTransport implements ShardTransport, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchedTransport.class);
@@ -34,9 +39,7 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
     private static final ShardId PROBE_SHARD =
             new ShardId(new ChunkId(new StreamId(new UUID(0, 0)), 0), 0);
 
-    /**
- * The request and probe state of one node. Guarded by its own monitor.
- */
+    /** The request and probe state of one node. Guarded by its own monitor. */
     private static final class NodeState {
         NodeInfo node;
         int requests;
@@ -73,11 +76,14 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
                     Thread.ofPlatform().daemon().name("unreached-nodes").factory());
 
     /**
- * Starts watching nodes.
- * @param transport the delegate; the caller keeps ownership
- * @param onUnreachable called for a node whose probe failed; returns false to stop watching the node
- * @param timeout how long a request may stall before a probe is sent, and the timeout of the probe
- */
+     * Starts watching nodes.
+     *
+     * @param transport the delegate; the caller keeps ownership
+     * @param onUnreachable called for a node whose probe failed; returns false to stop watching the
+     *     node
+     * @param timeout how long a request may stall before a probe is sent, and the timeout of the
+     *     probe
+     */
     public WatchedTransport(
             ShardTransport transport,
             Predicate<NodeId> onUnreachable,
@@ -107,8 +113,8 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
     }
 
     /**
- * Tracks a request. Returns the same future, so that cancellation still reaches the delegate.
- */
+     * Tracks a request. Returns the same future, so that cancellation still reaches the delegate.
+     */
     private <T> CompletableFuture<T> track(NodeInfo node, CompletableFuture<T> request) {
         NodeState state = nodes.computeIfAbsent(node.id(), _ -> new NodeState(node));
         state.requestStarted(node);
@@ -117,8 +123,9 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
     }
 
     /**
- * Returns whether the node did not respond at all. A node that rejects a request or is busy is reachable.
- */
+     * Returns whether the node did not respond at all. A node that rejects a request or is busy is
+     * reachable.
+     */
     private static boolean isUnreachable(@Nullable Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
@@ -141,8 +148,9 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
     }
 
     /**
- * Returns whether the last probe has just failed, and sends a new probe if the node is still suspect.
- */
+     * Returns whether the last probe has just failed, and sends a new probe if the node is still
+     * suspect.
+     */
     private boolean lastProbeFailed(NodeState state) {
         synchronized (state) {
             CompletableFuture<?> probe = state.probe;
@@ -158,7 +166,8 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
                 state.probe = null;
             }
             boolean overdue =
-                    state.requests > 0 && System.nanoTime() - state.lastResponseNanos > timeoutNanos;
+                    state.requests > 0
+                            && System.nanoTime() - state.lastResponseNanos > timeoutNanos;
             if (state.failed || overdue) {
                 state.probe =
                         transport

@@ -1,18 +1,20 @@
 package io.cyxcloud.ingest.shards;
 
 import io.cyxcloud.events.value.RedundancyScheme;
-import io.cyxcloud.ingest.coding.Coders;
-import io.cyxcloud.ingest.core.rs.Coder;
-import io.cyxcloud.ingest.core.rs.ErasureCode;
+import io.cyxcloud.ingest.erasure.Coders;
+import io.cyxcloud.ingest.erasure.core.Coder;
+import io.cyxcloud.ingest.erasure.core.ErasureCode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Provides a data path's direct buffers and the budget that bounds them. Thread-safe.
- * 
- * <p>All data paths with the same block size share one process-wide pool. An allocator never frees a lightly used block, so a pool per data path would leak memory when the path is discarded.
+ *
+ * <p>All data paths with the same block size share one process-wide pool. An allocator never frees
+ * a lightly used block, so a pool per data path would leak memory when the path is discarded.
  */
 public final class Workspace {
     private static final int ORDER_MIN = 11; // 8 KiB << 11 = 16 MiB
@@ -26,8 +28,11 @@ public final class Workspace {
     private final Map<RedundancyScheme, ErasureCode> codes = new ConcurrentHashMap<>();
 
     /**
- * One arena without thread caches, because virtual threads are short-lived. One permanently held page keeps the first block from being freed when idle, because faulting in new pages costs more than encrypting into them. If Netty may allocate without zeroing (see the launcher's flags), only the pages in use are touched.
- */
+     * One arena without thread caches, because virtual threads are short-lived. One permanently
+     * held page keeps the first block from being freed when idle, because faulting in new pages
+     * costs more than encrypting into them. If Netty may allocate without zeroing (see the
+     * launcher's flags), only the pages in use are touched.
+     */
     private record Pool(PooledByteBufAllocator allocator, ByteBuf anchor) {
         private static final int PAGE_BYTES = 8192;
 
@@ -46,9 +51,7 @@ public final class Workspace {
         this(bytesInFlightMax, admissionTimeoutMs, Coders.chosen());
     }
 
-    /**
- * Creates a workspace with a specific coder.
- */
+    /** Creates a workspace with a specific coder. */
     public Workspace(long bytesInFlightMax, int admissionTimeoutMs, Coder coder) {
         this.coder = coder;
         this.pool = POOLS.computeIfAbsent(blockOrder(bytesInFlightMax), Pool::ofBlocks);
@@ -56,8 +59,9 @@ public final class Workspace {
     }
 
     /**
- * Sizes a block at about a quarter of the budget, so that an extra block caused by fragmentation is cheap.
- */
+     * Sizes a block at about a quarter of the budget, so that an extra block caused by
+     * fragmentation is cheap.
+     */
     private static int blockOrder(long bytesInFlightMax) {
         int order = ORDER_MIN;
         while (order < ORDER_MAX && ((long) Pool.PAGE_BYTES << order) * BLOCKS < bytesInFlightMax) {
@@ -75,15 +79,13 @@ public final class Workspace {
     }
 
     /**
- * Returns the cached erasure code of a scheme. The number of storage classes bounds the cache.
- */
+     * Returns the cached erasure code of a scheme. The number of storage classes bounds the cache.
+     */
     public ErasureCode code(RedundancyScheme scheme) {
         return codes.computeIfAbsent(scheme, wanted -> ErasureCode.of(wanted.family(), coder));
     }
 
-    /**
- * Returns the bytes in unreleased buffers, across all data paths that share the pool.
- */
+    /** Returns the bytes in unreleased buffers, across all data paths that share the pool. */
     public long usedBytes() {
         return pool.usedBytes();
     }

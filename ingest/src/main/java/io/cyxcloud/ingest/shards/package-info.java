@@ -1,4 +1,4 @@
-/** What both ways of the data path stand on: the nodes, the log, memory. */
+/** Resources shared by the read and write paths: node transport, event publishing and buffers. */
 @NullMarked
 package io.cyxcloud.ingest.shards;
 

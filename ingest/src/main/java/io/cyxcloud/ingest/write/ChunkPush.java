@@ -7,12 +7,17 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
-import io.cyxcloud.ingest.ChunkTarget;
-import io.cyxcloud.ingest.IngestException;
+import io.cyxcloud.ingest.api.ChunkTarget;
+import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,23 +28,23 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Encodes one chunk and pushes all of its shards in parallel while appending the placement to the event log. A failed shard is redirected to the next alternate node. One virtual thread runs the push and owns its state. Completions arrive through a queue that holds at most two entries per shard push, plus one. The thread runs past {@link #quorumReached} until the last push has ended, and then releases the stripe.
+ * Encodes one chunk and pushes all of its shards in parallel while appending the placement to the
+ * event log. A failed shard is redirected to the next alternate node. One virtual thread runs the
+ * push and owns its state. Completions arrive through a queue that holds at most two entries per
+ * shard push, plus one. The thread runs past {@link #quorumReached} until the last push has ended,
+ * and then releases the stripe.
  */
 final class ChunkPush implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkPush.class);
 
-    /**
- * The result of an asynchronous operation. {@code failure} is null on success.
- */
+    /** The result of an asynchronous operation. {@code failure} is null on success. */
     private sealed interface Completion {
         record Placed(@Nullable Throwable failure) implements Completion {}
 
-        record Pushed(int index, NodeInfo node, @Nullable Throwable failure) implements Completion {}
+        record Pushed(int index, NodeInfo node, @Nullable Throwable failure)
+                implements Completion {}
     }
 
     private final ChunkId chunk;
@@ -63,9 +68,7 @@ final class ChunkPush implements Runnable {
     private int storedCount;
     private int fullCount;
 
-    /**
- * Takes ownership of the stripe.
- */
+    /** Takes ownership of the stripe. */
     ChunkPush(
             ChunkId chunk,
             StorageClass storageClass,
@@ -97,8 +100,9 @@ final class ChunkPush implements Runnable {
     }
 
     /**
- * Completes when the chunk is durable on its write quorum and its placement is in the event log.
- */
+     * Completes when the chunk is durable on its write quorum and its placement is in the event
+     * log.
+     */
     CompletableFuture<@Nullable Void> quorumReached() {
         return quorumReached;
     }
@@ -130,7 +134,8 @@ final class ChunkPush implements Runnable {
             LOG.error("push of {} failed unexpectedly", chunk, e);
             fail(e);
         } finally {
-            if (quorumReached.isDone()) { // pushes are only still outstanding after an unexpected failure
+            if (quorumReached
+                    .isDone()) { // pushes are only still outstanding after an unexpected failure
                 outstanding.values().forEach(node -> lagging.free(node.id(), stripeBytes()));
             }
             stripe.close();
@@ -165,13 +170,16 @@ final class ChunkPush implements Runnable {
                         System.currentTimeMillis(),
                         leaseEndMs,
                         storageClass.datacenters());
-        var _ = log.append(placement).whenComplete((done, e) -> completions.add(new Completion.Placed(e)));
+        var _ =
+                log.append(placement)
+                        .whenComplete((done, e) -> completions.add(new Completion.Placed(e)));
         checkQuorum();
     }
 
     /**
- * Pushes a shard to the node, or to the next alternate if the node is known not to accept shards.
- */
+     * Pushes a shard to the node, or to the next alternate if the node is known not to accept
+     * shards.
+     */
     private void start(int index, NodeInfo node, CompletableFuture<?> redirectLogged) {
         if (!acceptsShards(node)) {
             fullCount += node.full() ? 1 : 0;
@@ -185,13 +193,15 @@ final class ChunkPush implements Runnable {
         // A redirected shard counts only after its redirection is in the event log.
         var _ =
                 CompletableFuture.allOf(push, redirectLogged)
-                        .whenComplete((done, e) -> completions.add(new Completion.Pushed(index, node, e)));
+                        .whenComplete((done, e) ->
+                                completions.add(new Completion.Pushed(index, node, e)));
     }
 
     private void redirect(int index, NodeInfo from) {
         nodeByShard.remove(index);
         alternates.removeIf(node -> !acceptsShards(node));
-        // Exceeding the datacenter limit is no worse than dropping the shard. Rebalancing moves it later.
+        // Exceeding the datacenter limit is no worse than dropping the shard. Rebalancing moves it
+        // later.
         NodeInfo next =
                 alternates.stream()
                         .filter(this::isBelowDatacenterLimit)
@@ -228,7 +238,11 @@ final class ChunkPush implements Runnable {
             storedCount++;
         } else {
             LOG.debug(
-                    "{} did not store {}/{}", push.node().id(), chunk, push.index(), push.failure());
+                    "{} did not store {}/{}",
+                    push.node().id(),
+                    chunk,
+                    push.index(),
+                    push.failure());
             fullCount += isDiskFull(push.failure()) ? 1 : 0;
             redirect(push.index(), push.node());
             if (quorumReached.isDone() && outstanding.containsKey(push.index())) {
@@ -251,7 +265,11 @@ final class ChunkPush implements Runnable {
                             ? IngestException.nodesFull(fullCount)
                             : new IngestException(
                                     IngestException.Kind.TOO_FEW_NODES,
-                                    "%d of %d shards must be stored, only %d nodes accepted one".formatted(quorum, stripe.scheme().totalShards(), storedCount + outstanding.size())));
+                                    "%d of %d shards must be stored, only %d nodes accepted one"
+                                            .formatted(
+                                                    quorum,
+                                                    stripe.scheme().totalShards(),
+                                                    storedCount + outstanding.size())));
         }
     }
 

@@ -1,12 +1,16 @@
 package io.cyxcloud.ingest.write;
 
 import io.cyxcloud.events.value.NodeId;
+
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tracks, per node, the chunk memory held by pushes that are still outstanding after the write quorum. A node over the limit receives no more shards. Otherwise a hung node would consume the entire memory budget before its pushes time out. Thread-safe. The size grows with the number of nodes.
+ * Tracks, per node, the chunk memory held by pushes that are still outstanding after the write
+ * quorum. A node over the limit receives no more shards. Otherwise a hung node would consume the
+ * entire memory budget before its pushes time out. Thread-safe. The size grows with the number of
+ * nodes.
  */
 final class LaggingNodes {
     private final long bytesPerNodeMax;

@@ -11,24 +11,27 @@ import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.WrappedKey;
-import io.cyxcloud.ingest.BodySource;
-import io.cyxcloud.ingest.ChunkDirectory;
-import io.cyxcloud.ingest.ChunkTarget;
-import io.cyxcloud.ingest.IngestConfig;
-import io.cyxcloud.ingest.IngestException;
-import io.cyxcloud.ingest.StreamWriter;
+import io.cyxcloud.ingest.api.BodySource;
+import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.api.ChunkTarget;
+import io.cyxcloud.ingest.api.IngestConfig;
+import io.cyxcloud.ingest.api.StreamWriter;
 import io.cyxcloud.ingest.core.ChunkGeometry;
 import io.cyxcloud.ingest.core.ChunkPlan;
 import io.cyxcloud.ingest.core.LabelFooter;
-import io.cyxcloud.ingest.seal.DataKey;
-import io.cyxcloud.ingest.seal.KeyChoice;
-import io.cyxcloud.ingest.seal.KeyProvider;
-import io.cyxcloud.ingest.seal.KeyRing;
-import io.cyxcloud.ingest.seal.LabelCipher;
-import io.cyxcloud.ingest.seal.SegmentCipher;
+import io.cyxcloud.ingest.crypto.DataKey;
+import io.cyxcloud.ingest.crypto.KeyProvider;
+import io.cyxcloud.ingest.crypto.SegmentCipher;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.KeyChoice;
+import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.ingest.keys.LabelCipher;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.shards.Workspace;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -37,15 +40,17 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Writes streams in a pipeline. The calling thread reads and encrypts chunk n + 1 while earlier chunks are encoded and pushed. Thread-safe, because the state of each write is on its caller's stack.
+ * Writes streams in a pipeline. The calling thread reads and encrypts chunk n + 1 while earlier
+ * chunks are encoded and pushed. Thread-safe, because the state of each write is on its caller's
+ * stack.
  */
 public final class PipelinedWriter implements StreamWriter {
     /**
- * One node may hold an eighth of the memory budget, so two hung nodes leave three quarters free.
- */
+     * One node may hold an eighth of the memory budget, so two hung nodes leave three quarters
+     * free.
+     */
     private static final int LAGGING_BUDGET_DIVISOR = 8;
 
     private final IngestConfig config;
@@ -57,9 +62,10 @@ public final class PipelinedWriter implements StreamWriter {
     private final WriterDependencies parts;
 
     /**
- * The parameters for writing one stream.
- * @param label the encrypted label; empty if there is none
- */
+     * The parameters for writing one stream.
+     *
+     * @param label the encrypted label; empty if there is none
+     */
     private record WritePlan(
             StreamId stream,
             StorageClass storageClass,
@@ -172,9 +178,7 @@ public final class PipelinedWriter implements StreamWriter {
         return Bytes.copyOf(new LabelCipher(ring).encrypt(stream, label));
     }
 
-    /**
- * Pushes all chunks and returns their number once each has reached its quorum.
- */
+    /** Pushes all chunks and returns their number once each has reached its quorum. */
     private int pushAll(WritePlan plan, SegmentFeed feed, SegmentCipher cipher) throws IOException {
         ChunkSizes sizes = plan.sizes();
         RedundancyScheme scheme = plan.storageClass().scheme();
@@ -247,7 +251,11 @@ public final class PipelinedWriter implements StreamWriter {
             }
             throw new IngestException(
                     IngestException.Kind.TOO_FEW_NODES,
-                    "%d of %d shards must be stored, only %d nodes can accept one".formatted(quorum, storageClass.scheme().totalShards(), target.usableCount()));
+                    "%d of %d shards must be stored, only %d nodes can accept one"
+                            .formatted(
+                                    quorum,
+                                    storageClass.scheme().totalShards(),
+                                    target.usableCount()));
         }
     }
 }

@@ -1,15 +1,18 @@
 package io.cyxcloud.ingest.write;
 
-import io.cyxcloud.ingest.BodySource;
-import io.cyxcloud.ingest.StreamWriter;
+import io.cyxcloud.ingest.api.BodySource;
+import io.cyxcloud.ingest.api.StreamWriter;
 import io.cyxcloud.ingest.core.ChunkPlan;
+
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 
 /**
- * Splits a body into segments. It reads one segment ahead, because the last segment of a stream is encrypted differently. It uses heap buffers because the JDK's AES-GCM is twice as fast on arrays as on direct buffers, even including the copy (measured: 6 to 8 GB/s versus 3). Not thread-safe.
+ * Splits a body into segments. It reads one segment ahead, because the last segment of a stream is
+ * encrypted differently. It uses heap buffers because the JDK's AES-GCM is twice as fast on arrays
+ * as on direct buffers, even including the copy (measured: 6 to 8 GB/s versus 3). Not thread-safe.
  */
 final class SegmentFeed {
     private final BodySource body;
@@ -31,16 +34,12 @@ final class SegmentFeed {
         fill();
     }
 
-    /**
- * Returns whether there are no more segments.
- */
+    /** Returns whether there are no more segments. */
     boolean ended() {
         return !ahead.hasRemaining();
     }
 
-    /**
- * Returns the currently known upper bound on the length of the next chunk.
- */
+    /** Returns the currently known upper bound on the length of the next chunk. */
     int upcomingBytesMax(int chunkSizeBytes) {
         boolean lastSegment = ahead.remaining() < ChunkPlan.SEGMENT_BYTES;
         if (lastSegment) {
@@ -51,9 +50,7 @@ final class SegmentFeed {
                 : (int) Math.min(chunkSizeBytes, lengthBytes - readBytes + ahead.remaining());
     }
 
-    /**
- * Returns the next segment, which is valid until the next call.
- */
+    /** Returns the next segment, which is valid until the next call. */
     ByteBuffer next() throws IOException {
         ByteBuffer empty = current;
         current = ahead;
@@ -62,9 +59,7 @@ final class SegmentFeed {
         return current;
     }
 
-    /**
- * See {@link BodySource#onStall}.
- */
+    /** See {@link BodySource#onStall}. */
     void whenPaused(Runnable paused) {
         body.onStall(paused);
     }
@@ -86,7 +81,8 @@ final class SegmentFeed {
             return;
         }
         if (readBytes > lengthBytes) {
-            throw new ProtocolException("the body is longer than its declared " + lengthBytes + " bytes");
+            throw new ProtocolException(
+                    "the body is longer than its declared " + lengthBytes + " bytes");
         }
         if (ended && readBytes < lengthBytes) {
             throw new EOFException(

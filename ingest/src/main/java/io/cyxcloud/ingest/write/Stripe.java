@@ -4,33 +4,38 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.ingest.core.ChunkGeometry;
 import io.cyxcloud.ingest.core.LabelFooter;
-import io.cyxcloud.ingest.core.rs.ErasureCode;
+import io.cyxcloud.ingest.erasure.core.ErasureCode;
 import io.cyxcloud.ingest.shards.ByteBudget;
 import io.cyxcloud.ingest.shards.Workspace;
 import io.cyxcloud.shardstore.hash.Blake3Batch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+
 import java.io.InterruptedIOException;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 
 /**
- * Holds the shards of one chunk consecutively in one buffer. Encrypted segments are appended to the contiguous data part, and {@link #encode} adds the padding, label and parity.
- * 
+ * Holds the shards of one chunk consecutively in one buffer. Encrypted segments are appended to the
+ * contiguous data part, and {@link #encode} adds the padding, label and parity.
+ *
  * <pre>
  * | encrypted segments ... 000 label    | parity 0 | ... | parity m-1 |
  * | shard 0 | shard 1 | ... | shard k-1 |
  * </pre>
- * 
+ *
  * A stripe can release unused memory while it is being filled; see {@link #pause}.
- * 
- * <p>One thread fills the stripe, and it is read-only after {@link #encode}. {@link #close} releases the writer's reference. Shards that were handed out retain the buffer until they are released.
+ *
+ * <p>One thread fills the stripe, and it is read-only after {@link #encode}. {@link #close}
+ * releases the writer's reference. Shards that were handed out retain the buffer until they are
+ * released.
  */
 final class Stripe implements AutoCloseable {
     /**
- * The bytes of each shard that are encoded and then hashed together. Fourteen bands fit in half of a core's L2 cache.
- */
+     * The bytes of each shard that are encoded and then hashed together. Fourteen bands fit in half
+     * of a core's L2 cache.
+     */
     private static final long BAND_BYTES = 16 << 10;
 
     private final Workspace workspace;
@@ -55,10 +60,11 @@ final class Stripe implements AutoCloseable {
     }
 
     /**
- * Blocks until memory for a chunk is available, and returns an empty stripe.
- * @param plainBytesMax the maximum plaintext length
- * @param tailBytes the length of the label and footer
- */
+     * Blocks until memory for a chunk is available, and returns an empty stripe.
+     *
+     * @param plainBytesMax the maximum plaintext length
+     * @param tailBytes the length of the label and footer
+     */
     static Stripe acquire(
             Workspace workspace, RedundancyScheme scheme, int plainBytesMax, int tailBytes)
             throws InterruptedIOException {
@@ -74,9 +80,7 @@ final class Stripe implements AutoCloseable {
         }
     }
 
-    /**
- * Appends an encrypted segment. Every segment except the last must be full-sized.
- */
+    /** Appends an encrypted segment. Every segment except the last must be full-sized. */
     void append(byte[] encrypted, int length) throws InterruptedIOException {
         if (length > content.writableBytes()) {
             resume();
@@ -86,9 +90,11 @@ final class Stripe implements AutoCloseable {
     }
 
     /**
- * Handles a stalled body by releasing the unused part of the buffer if memory is scarce.
- * @throws io.cyxcloud.ingest.IngestException {@code OVERLOADED} if stalled streams hold too much memory
- */
+     * Handles a stalled body by releasing the unused part of the buffer if memory is scarce.
+     *
+     * @throws io.cyxcloud.ingest.error.IngestException {@code OVERLOADED} if stalled streams hold
+     *     too much memory
+     */
     void pause() {
         int used = content.writerIndex();
         if (filling && used < content.capacity() && workspace.budget().isScarce()) {
@@ -98,8 +104,9 @@ final class Stripe implements AutoCloseable {
     }
 
     /**
- * Blocks until the full capacity is reserved again. This cannot deadlock: idle leases hold at most half of the budget, and active streams eventually release the rest.
- */
+     * Blocks until the full capacity is reserved again. This cannot deadlock: idle leases hold at
+     * most half of the budget, and active streams eventually release the rest.
+     */
     private void resume() throws InterruptedIOException {
         ByteBudget.Lease fullLease = workspace.budget().acquire(capacity);
         try (ByteBudget.Lease _ = lease) {
@@ -119,10 +126,11 @@ final class Stripe implements AutoCloseable {
     }
 
     /**
- * Finishes filling the stripe.
- * @param label the stream's encrypted label; empty if there is none
- * @param last whether this is the stream's last chunk
- */
+     * Finishes filling the stripe.
+     *
+     * @param label the stream's encrypted label; empty if there is none
+     * @param last whether this is the stream's last chunk
+     */
     void end(Bytes label, boolean last) throws InterruptedIOException {
         if (content.capacity() < capacity) {
             resume();
@@ -131,9 +139,7 @@ final class Stripe implements AutoCloseable {
         tail = LabelFooter.tail(label, plainBytes, last);
     }
 
-    /**
- * Returns the chunk length without padding.
- */
+    /** Returns the chunk length without padding. */
     int chunkBytes() {
         return geometry().chunkBytes();
     }
@@ -150,9 +156,7 @@ final class Stripe implements AutoCloseable {
         return scheme;
     }
 
-    /**
- * Pads the data, computes the parity, and returns the shard hashes in shard order.
- */
+    /** Pads the data, computes the parity, and returns the shard hashes in shard order. */
     List<Bytes> encode() {
         ChunkGeometry geometry = geometry();
         assert content.writerIndex() == geometry.encryptedBytes();
@@ -183,9 +187,7 @@ final class Stripe implements AutoCloseable {
                 .toArray(MemorySegment[]::new);
     }
 
-    /**
- * Returns a retained slice for shard {@code index}, which the caller must release.
- */
+    /** Returns a retained slice for shard {@code index}, which the caller must release. */
     ByteBuf shard(int index) {
         return content.retainedSlice(index * shardBytes, shardBytes);
     }

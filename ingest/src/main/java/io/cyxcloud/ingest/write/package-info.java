@@ -1,4 +1,6 @@
-/** Writing: bodies into sealed, encoded chunks, pushed until a write quorum has them. */
+/**
+ * The write path: encrypts and encodes a body, and pushes its shards until a write quorum has them.
+ */
 @NullMarked
 package io.cyxcloud.ingest.write;
 

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.value.ChunkSizes;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Test;
 
 class ChunkGeometryTest {
     private static final int S = ChunkPlan.SEGMENT_BYTES;
@@ -16,9 +18,7 @@ class ChunkGeometryTest {
     };
     private static final int[] DATA_SHARDS = {1, 2, 3, 4, 8, 10, 255};
 
-    /**
- * Computes the encrypted range naively, segment by segment.
- */
+    /** Computes the encrypted range naively, segment by segment. */
     private static int[] encryptedRange(int plainBytes, int from, int to) {
         int encrypted = 0;
         int first = -1;

@@ -4,18 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.value.ChunkSizes;
-import java.util.SplittableRandom;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.SplittableRandom;
 
 class ChunkSizingTest {
     private static final long KIB = 1 << 10;
     private static final long MIB = 1 << 20;
 
     /**
- * Expected values were computed by hand from bdp = bandwidth * latency and chunks = clamp(size / bdp, 10, 1000).
- */
+     * Expected values were computed by hand from bdp = bandwidth * latency and chunks = clamp(size
+     * / bdp, 10, 1000).
+     */
     @ParameterizedTest
     @CsvSource({
         // MB/s, latency in ms, length in KiB, expected chunk size in KiB

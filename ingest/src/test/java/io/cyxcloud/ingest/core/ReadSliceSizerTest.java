@@ -2,8 +2,9 @@ package io.cyxcloud.ingest.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
 
 class ReadSliceSizerTest {
     private static final int MIB = 1 << 20;
@@ -24,6 +25,7 @@ class ReadSliceSizerTest {
 
     @Test
     void startsSmallWhenMemoryIsScarce() {
-        assertThat(new ReadSliceSizer(true).sliceBytesMax()).isEqualTo(ReadSliceSizer.SLICE_BYTES_MIN);
+        assertThat(new ReadSliceSizer(true).sliceBytesMax())
+                .isEqualTo(ReadSliceSizer.SLICE_BYTES_MIN);
     }
 }

@@ -1,8 +1,17 @@
 package io.cyxcloud.perf.disk;
 
-import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.perf.measure.ByteSize;
 import io.cyxcloud.perf.measure.SizeConverter;
+import io.cyxcloud.server.process.DirectoryTree;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -13,15 +22,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
- * Implements {@code cyxcloud bench store}. It measures durable shard writes and reads on the engine, alone and behind its server, and compares them with simpler stores.
+ * Implements {@code cyxcloud bench store}. It measures durable shard writes and reads on the
+ * engine, alone and behind its server, and compares them with simpler stores.
  */
 @Command(
         name = "store",
@@ -44,7 +48,9 @@ public final class BenchStoreCommand implements Callable<Integer> {
             names = "--directory",
             defaultValue = "data/bench-store",
             paramLabel = "DIR",
-            description = "New directory on the disk to measure, deleted afterwards. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "New directory on the disk to measure, deleted afterwards. Default:"
+                        + " ${DEFAULT-VALUE}.")
     Path directory;
 
     @Option(
@@ -76,14 +82,16 @@ public final class BenchStoreCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             defaultValue = "put",
-            description = "Operations to measure: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Operations to measure: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     Set<StoreRun.Operation> operations = EnumSet.noneOf(StoreRun.Operation.class);
 
     @Option(
             names = "--seconds",
             defaultValue = "2",
             paramLabel = "S",
-            description = "Duration of each measurement, after a warm-up of a quarter of that time.")
+            description =
+                    "Duration of each measurement, after a warm-up of a quarter of that time.")
     double seconds;
 
     @Option(names = "--quick", description = "Run for a quarter of the time.")
@@ -96,14 +104,17 @@ public final class BenchStoreCommand implements Callable<Integer> {
             names = "--rounds",
             defaultValue = "1",
             paramLabel = "N",
-            description = "Number of rounds; each round measures every store. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Number of rounds; each round measures every store. Default: ${DEFAULT-VALUE}.")
     int rounds;
 
     @Option(
             names = "--recovery",
             paramLabel = "SIZE",
             converter = SizeConverter.class,
-            description = "Measure crash recovery instead: kill a process after it has stored this much, then reopen its directory.")
+            description =
+                    "Measure crash recovery instead: kill a process after it has stored this much,"
+                        + " then reopen its directory.")
     @Nullable ByteSize recovery;
 
     @Override
@@ -112,7 +123,8 @@ public final class BenchStoreCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), directory + " already exists");
         }
         if (rounds < 1 || !(seconds > 0) || writers.stream().anyMatch(n -> n < 1)) {
-            throw new ParameterException(spec.commandLine(), "--rounds, --seconds and --writers must be positive");
+            throw new ParameterException(
+                    spec.commandLine(), "--rounds, --seconds and --writers must be positive");
         }
         try {
             return recovery == null ? writes() : recover(recovery);
@@ -157,8 +169,9 @@ public final class BenchStoreCommand implements Callable<Integer> {
     }
 
     /**
- * Warms up the JIT. Vector code is slow until it is compiled, which can take longer than a measurement.
- */
+     * Warms up the JIT. Vector code is slow until it is compiled, which can take longer than a
+     * measurement.
+     */
     private void warmUp() throws IOException, InterruptedException {
         Path storeDirectory = directory.resolve("warm-up");
         ShardSource source = new ShardSource(Math.toIntExact(sizes.getFirst().bytes()));

@@ -1,18 +1,17 @@
 package io.cyxcloud.perf.disk;
 
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.rocksdb.CompressionType;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
-/**
- * Stores shards in RocksDB with key-value separation (BlobDB).
- */
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Stores shards in RocksDB with key-value separation (BlobDB). */
 final class BlobDbTarget implements StoreTarget {
     private static final long BLOB_BYTES_MIN = 1024;
     private static final long MEMTABLE_BYTES = 64L << 20;
@@ -50,9 +49,7 @@ final class BlobDbTarget implements StoreTarget {
         }
     }
 
-    /**
- * Reads the entire value, because RocksDB has no range reads.
- */
+    /** Reads the entire value, because RocksDB has no range reads. */
     @Override
     public void get(long number, int offset, int lengthBytes) throws IOException {
         try {

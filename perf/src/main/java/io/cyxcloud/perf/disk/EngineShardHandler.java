@@ -2,7 +2,7 @@ package io.cyxcloud.perf.disk;
 
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ShardId;
-import io.cyxcloud.shardstore.disk.ShardEngine;
+import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.protocol.NodeReport;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.ShardHandler;
@@ -11,18 +11,15 @@ import io.cyxcloud.shardstore.protocol.ShardRange;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/**
- * Serves shard requests from an engine, like a storage node but without the event log.
- */
+/** Serves shard requests from an engine, like a storage node but without the event log. */
 final class EngineShardHandler implements ShardHandler, AutoCloseable {
-    /**
- * The same number as in a storage node.
- */
+    /** The same number as in a storage node. */
     private static final int READERS = 2;
 
     private final ShardEngine engine;

@@ -1,12 +1,11 @@
 package io.cyxcloud.perf.disk;
 
-import io.cyxcloud.shardstore.disk.EngineConfig;
-import io.cyxcloud.shardstore.disk.ShardEngine;
+import io.cyxcloud.shardstore.engine.ShardEngine;
+import io.cyxcloud.shardstore.engine.api.EngineConfig;
+
 import java.nio.file.Path;
 
-/**
- * Stores shards in the storage node's engine, including hashing and indexing.
- */
+/** Stores shards in the storage node's engine, including hashing and indexing. */
 final class EngineTarget implements StoreTarget {
     private static final long CAPACITY_BYTES = 1L << 40;
     private static final int LARGE_BYTES = 1 << 20;
@@ -19,9 +18,7 @@ final class EngineTarget implements StoreTarget {
         this.source = source;
     }
 
-    /**
- * Returns the standard limits, with a queue large enough for 64 writers of large shards.
- */
+    /** Returns the standard limits, with a queue large enough for 64 writers of large shards. */
     private static EngineConfig config(int sizeBytes, boolean direct) {
         EngineConfig preset = EngineConfig.ofCapacity(CAPACITY_BYTES);
         long queueBytes = sizeBytes > LARGE_BYTES ? 512L << 20 : preset.queueBytesMax();

@@ -8,9 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/**
- * Stores each shard in its own file.
- */
+/** Stores each shard in its own file. */
 final class FilesTarget implements StoreTarget {
     private final Path directory;
     private final ShardSource source;

@@ -3,7 +3,7 @@ package io.cyxcloud.perf.disk;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.infra.pki.CertificateAuthority;
+import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.ShardClientConfig;
 import io.cyxcloud.shardstore.client.Transport;
@@ -14,6 +14,7 @@ import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.shardstore.server.ServerLimits;
 import io.cyxcloud.shardstore.server.ShardServer;
 import io.netty.buffer.ByteBuf;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,9 +22,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 
-/**
- * Accesses the engine through the real client and server, over loopback with mutual TLS.
- */
+/** Accesses the engine through the real client and server, over loopback with mutual TLS. */
 final class NodeTarget implements StoreTarget {
     private static final NodeId NODE = new NodeId("bench");
 

@@ -1,6 +1,7 @@
 package io.cyxcloud.perf.disk;
 
 import io.cyxcloud.perf.measure.ProcStat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +9,7 @@ import java.util.List;
 
 /**
  * The resources that this process has used so far, as reported by Linux.
+ *
  * @param cpuSeconds user and system CPU time
  * @param writtenBytes bytes written to storage; {@code write_bytes} in proc(5)
  */

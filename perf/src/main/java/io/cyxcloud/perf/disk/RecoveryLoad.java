@@ -1,17 +1,18 @@
 package io.cyxcloud.perf.disk;
 
-import io.cyxcloud.shardstore.disk.EngineConfig;
-import io.cyxcloud.shardstore.disk.ShardEngine;
+import io.cyxcloud.shardstore.engine.ShardEngine;
+import io.cyxcloud.shardstore.engine.api.EngineConfig;
+
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A process that stores shards from several threads until it is killed, and prints each shard's number once it is durable. Its arguments are the directory, the shard size in bytes and the number of writers.
+ * A process that stores shards from several threads until it is killed, and prints each shard's
+ * number once it is durable. Its arguments are the directory, the shard size in bytes and the
+ * number of writers.
  */
 public final class RecoveryLoad {
-    /**
- * The prefix that distinguishes result lines from log output.
- */
+    /** The prefix that distinguishes result lines from log output. */
     static final String DURABLE = "durable ";
 
     private static final long CAPACITY_BYTES = 1L << 40;

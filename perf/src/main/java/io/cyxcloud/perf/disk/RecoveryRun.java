@@ -1,26 +1,26 @@
 package io.cyxcloud.perf.disk;
 
-import io.cyxcloud.shardstore.disk.EngineConfig;
-import io.cyxcloud.shardstore.disk.ShardEngine;
+import io.cyxcloud.shardstore.engine.ShardEngine;
+import io.cyxcloud.shardstore.engine.api.EngineConfig;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Kills a process that is storing shards, and measures how soon its data can be read again.
- */
+/** Kills a process that is storing shards, and measures how soon its data can be read again. */
 final class RecoveryRun {
     private static final long CAPACITY_BYTES = 1L << 40;
     private static final int WRITERS = 8;
 
     /**
- * The result of a recovery.
- * @param storedBytes the bytes that were durable when the process was killed
- * @param seconds the time from opening the directory to the first shard read
- * @param missing acknowledged shards that are absent; must be 0
- */
+     * The result of a recovery.
+     *
+     * @param storedBytes the bytes that were durable when the process was killed
+     * @param seconds the time from opening the directory to the first shard read
+     * @param missing acknowledged shards that are absent; must be 0
+     */
     record Result(long storedBytes, double seconds, long missing) {}
 
     private RecoveryRun() {}
@@ -42,8 +42,9 @@ final class RecoveryRun {
     }
 
     /**
- * Runs and kills the writer process, and returns the numbers of the shards that it acknowledged.
- */
+     * Runs and kills the writer process, and returns the numbers of the shards that it
+     * acknowledged.
+     */
     private static List<Long> load(Path directory, int shardBytes, long storedBytesMin)
             throws IOException, InterruptedException {
         Process process = start(directory, shardBytes);

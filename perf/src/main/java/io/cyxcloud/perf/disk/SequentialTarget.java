@@ -2,6 +2,7 @@ package io.cyxcloud.perf.disk;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * The baseline for raw disk throughput with group commit. One thread appends all pending shards to a file and syncs once, without headers, hashes or an index.
+ * The baseline for raw disk throughput with group commit. One thread appends all pending shards to
+ * a file and syncs once, without headers, hashes or an index.
  */
 final class SequentialTarget implements StoreTarget {
     private final FileChannel channel;
@@ -68,9 +70,7 @@ final class SequentialTarget implements StoreTarget {
         done.join();
     }
 
-    /**
- * All shards have the same content, so their order in the file does not matter.
- */
+    /** All shards have the same content, so their order in the file does not matter. */
     @Override
     public void get(long number, int offset, int lengthBytes) throws IOException {
         readFully(channel, (number - 1) * bytes.capacity() + offset, lengthBytes);

@@ -7,12 +7,11 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+
 import java.util.Random;
 import java.util.UUID;
 
-/**
- * Generates shards of one size with identical random content and distinct ids. Thread-safe.
- */
+/** Generates shards of one size with identical random content and distinct ids. Thread-safe. */
 final class ShardSource {
     private final ByteBuf payload;
     private final Bytes hash;
@@ -29,9 +28,7 @@ final class ShardSource {
         return payload.readableBytes();
     }
 
-    /**
- * Returns an independent view of the payload, which need not be released.
- */
+    /** Returns an independent view of the payload, which need not be released. */
     ByteBuf payload() {
         return payload.duplicate();
     }

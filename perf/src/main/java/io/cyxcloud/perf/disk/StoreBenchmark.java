@@ -1,12 +1,7 @@
 package io.cyxcloud.perf.disk;
 
-import io.cyxcloud.infra.process.DirectoryTree;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import io.cyxcloud.server.process.DirectoryTree;
+
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -21,8 +16,17 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
 /**
- * Exposes the stores of {@code bench store} to JMH, for percentiles and profilers. JMH's threads are the writers ({@code -t 1}, 8 or 64). Run it with JMH's {@code Main} and, for example, {@code -p store=NODE_QUIC}.
+ * Exposes the stores of {@code bench store} to JMH, for percentiles and profilers. JMH's threads
+ * are the writers ({@code -t 1}, 8 or 64). Run it with JMH's {@code Main} and, for example, {@code
+ * -p store=NODE_QUIC}.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)
@@ -38,8 +42,8 @@ import org.openjdk.jmh.annotations.Warmup;
         })
 public class StoreBenchmark {
     /**
- * The number of shards that reads choose from. More would measure the size of the page cache.
- */
+     * The number of shards that reads choose from. More would measure the size of the page cache.
+     */
     private static final int READ_COUNT = 64;
 
     private static final int PAGE_BYTES = 4 << 10;
@@ -50,9 +54,7 @@ public class StoreBenchmark {
     @Param({"4096", "419840", "4194304"})
     private int shardBytes;
 
-    /**
- * A directory on the disk to measure.
- */
+    /** A directory on the disk to measure. */
     @Param("data")
     private String directory = "";
 
@@ -80,25 +82,19 @@ public class StoreBenchmark {
         DirectoryTree.delete(storeDirectory);
     }
 
-    /**
- * Writes one shard durably.
- */
+    /** Writes one shard durably. */
     @Benchmark
     public void put() throws IOException, InterruptedException {
         target.put(number.incrementAndGet());
     }
 
-    /**
- * Reads an entire shard.
- */
+    /** Reads an entire shard. */
     @Benchmark
     public void get() throws IOException {
         target.get(1 + ThreadLocalRandom.current().nextLong(READ_COUNT), 0, shardBytes);
     }
 
-    /**
- * Reads one page of a shard.
- */
+    /** Reads one page of a shard. */
     @Benchmark
     public void range() throws IOException {
         ThreadLocalRandom random = ThreadLocalRandom.current();

@@ -1,6 +1,9 @@
 package io.cyxcloud.perf.disk;
 
 import io.cyxcloud.perf.measure.LatencyHistogram;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,19 +13,17 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Measures one store with one shard size and thread count. It runs writes, full reads and range reads in turn, each after a short warm-up.
+ * Measures one store with one shard size and thread count. It runs writes, full reads and range
+ * reads in turn, each after a short warm-up.
  */
 final class StoreRun {
     private static final double NANOS = 1e9;
     private static final double GIB = 1 << 30;
     private static final double P99 = 0.99;
 
-    /**
- * A range read covers one random page of a shard.
- */
+    /** A range read covers one random page of a shard. */
     private static final int RANGE_BYTES = 4 << 10;
 
     enum Operation {
@@ -37,10 +38,11 @@ final class StoreRun {
     }
 
     /**
- * The result of one measurement.
- * @param megabytesPerSecond payload throughput, in 10^6 bytes per second
- * @param writeAmplification bytes that the kernel wrote per payload byte; 0 for reads
- */
+     * The result of one measurement.
+     *
+     * @param megabytesPerSecond payload throughput, in 10^6 bytes per second
+     * @param writeAmplification bytes that the kernel wrote per payload byte; 0 for reads
+     */
     record Result(
             StoreTarget.Kind kind,
             Operation operation,
@@ -66,9 +68,7 @@ final class StoreRun {
         this.writers = writers;
     }
 
-    /**
- * Measures the wanted operations. Writes always run first, because the reads need data.
- */
+    /** Measures the wanted operations. Writes always run first, because the reads need data. */
     static List<Result> of(
             StoreTarget.Kind kind,
             Path directory,

@@ -1,43 +1,28 @@
 package io.cyxcloud.perf.disk;
 
 import io.cyxcloud.shardstore.client.Transport;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/**
- * A store that the benchmark writes shards to durably and reads them from. Thread-safe.
- */
+/** A store that the benchmark writes shards to durably and reads them from. Thread-safe. */
 interface StoreTarget extends AutoCloseable {
     /** The stores that are compared. */
     enum Kind {
-        /**
- * The engine with direct I/O.
- */
+        /** The engine with direct I/O. */
         ENGINE,
-        /**
- * The engine with buffered I/O.
- */
+        /** The engine with buffered I/O. */
         ENGINE_BUFFERED,
-        /**
- * One appending writer with group commit, as the disk's baseline.
- */
+        /** One appending writer with group commit, as the disk's baseline. */
         SEQUENTIAL,
-        /**
- * One file per shard: write, sync, rename, sync the directory.
- */
+        /** One file per shard: write, sync, rename, sync the directory. */
         FILES,
-        /**
- * RocksDB with values in blob files and a WAL sync for each write.
- */
+        /** RocksDB with values in blob files and a WAL sync for each write. */
         BLOBDB,
-        /**
- * The engine behind the real server and client, using TLS over TCP.
- */
+        /** The engine behind the real server and client, using TLS over TCP. */
         NODE_TCP,
-        /**
- * The engine behind the real server and client, using QUIC.
- */
+        /** The engine behind the real server and client, using QUIC. */
         NODE_QUIC;
 
         @Override
@@ -58,14 +43,10 @@ interface StoreTarget extends AutoCloseable {
         }
     }
 
-    /**
- * Writes a shard and returns once it is durable.
- */
+    /** Writes a shard and returns once it is durable. */
     void put(long number) throws IOException, InterruptedException;
 
-    /**
- * Reads a range of a stored shard, verifying it if the store supports that.
- */
+    /** Reads a range of a stored shard, verifying it if the store supports that. */
     void get(long number, int offset, int lengthBytes) throws IOException;
 
     @Override

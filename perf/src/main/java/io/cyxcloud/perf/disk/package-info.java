@@ -1,3 +1,5 @@
-/** Durable shard writes and reads of the disk engine beside simpler stores, in the same run. */
-@org.jspecify.annotations.NullMarked
+/** Benchmarks the storage engine against simpler stores in the same run. */
+@NullMarked
 package io.cyxcloud.perf.disk;
+
+import org.jspecify.annotations.NullMarked;

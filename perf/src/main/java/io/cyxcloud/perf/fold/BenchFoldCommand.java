@@ -1,16 +1,27 @@
 package io.cyxcloud.perf.fold;
 
 import com.sun.management.OperatingSystemMXBean;
+
 import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.perf.measure.Median;
-import io.cyxcloud.placement.core.chunk.GarbageLimits;
-import io.cyxcloud.placement.core.membership.MembershipLimits;
-import io.cyxcloud.placement.streams.StandaloneRocksStore;
-import io.cyxcloud.placement.streams.FoldLimits;
-import io.cyxcloud.placement.streams.ReplayedPartition;
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.placement.membership.core.MembershipLimits;
+import io.cyxcloud.placement.replay.ReplayedPartition;
+import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.store.StandaloneRocksStore;
+import io.cyxcloud.server.process.DirectoryTree;
+
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.record.TimestampType;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
@@ -20,16 +31,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.record.TimestampType;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
- * Implements {@code cyxcloud bench fold}, which replays object commands through the processor on one thread.
+ * Implements {@code cyxcloud bench fold}, which replays object commands through the processor on
+ * one thread.
  */
 @Command(
         name = "fold",
@@ -43,9 +48,7 @@ public final class BenchFoldCommand implements Callable<Integer> {
     private static final double NS_PER_SECOND = 1e9;
     private static final int PER_CPU_SECOND_MIN = 100_000;
 
-    /**
- * The resolution of process CPU time. Shorter durations may read as zero.
- */
+    /** The resolution of process CPU time. Shorter durations may read as zero. */
     private static final long TICK_NS = 10_000_000;
 
     @Spec CommandSpec spec;
@@ -68,15 +71,15 @@ public final class BenchFoldCommand implements Callable<Integer> {
             names = "--inline",
             defaultValue = "0",
             paramLabel = "BYTES",
-            description = "Size of the inline object in each command, or 0 for objects stored as streams.")
+            description =
+                    "Size of the inline object in each command, or 0 for objects stored as"
+                        + " streams.")
     int inlineBytes;
 
     @Option(names = "--check", description = "Exit with 1 if the target is missed.")
     boolean check;
 
-    /**
- * One round's rates in records per second. CPU time covers the entire process.
- */
+    /** One round's rates in records per second. CPU time covers the entire process. */
     private record Round(double perSecond, double perCpuSecond, long rowCount) {
         String line() {
             return String.format(
@@ -91,7 +94,8 @@ public final class BenchFoldCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (records < 1 || rounds < 1) {
-            throw new ParameterException(spec.commandLine(), "--records and --rounds must be positive");
+            throw new ParameterException(
+                    spec.commandLine(), "--records and --rounds must be positive");
         }
         PrintWriter out = spec.commandLine().getOut();
         List<byte[]> log = new SyntheticCommands(records, inlineBytes).encoded();
@@ -119,9 +123,7 @@ public final class BenchFoldCommand implements Callable<Integer> {
         return met || !check ? 0 : 1;
     }
 
-    /**
- * Runs one round, including the final flush to disk.
- */
+    /** Runs one round, including the final flush to disk. */
     private static Round fold(List<byte[]> log, Path directory) throws InterruptedException {
         FoldLimits limits =
                 new FoldLimits(MembershipLimits.DEFAULT, GarbageLimits.DEFAULT, 1, 1, _ -> {});

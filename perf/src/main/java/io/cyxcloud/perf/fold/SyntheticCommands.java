@@ -16,6 +16,7 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +24,12 @@ import java.util.Random;
 import java.util.UUID;
 
 /**
- * Generates encoded object commands: 90% commits and 10% deletes, over as many keys as there are commands.
+ * Generates encoded object commands: 90% commits and 10% deletes, over as many keys as there are
+ * commands.
  */
 final class SyntheticCommands {
-    private static final AvroCodec<ObjectCommand> COMMAND = AvroCodec.forEvents(ObjectCommand.class);
+    private static final AvroCodec<ObjectCommand> COMMAND =
+            AvroCodec.forEvents(ObjectCommand.class);
     private static final BucketId BUCKET = new BucketId(new UUID(1, 1));
     private static final int DIRECTORIES = 50;
     private static final int DELETE_INTERVAL = 10;
@@ -38,9 +41,10 @@ final class SyntheticCommands {
     private final int inlineBytes;
 
     /**
- * Creates a generator.
- * @param inlineBytes the size of inline objects, or 0 for streams of two chunks
- */
+     * Creates a generator.
+     *
+     * @param inlineBytes the size of inline objects, or 0 for streams of two chunks
+     */
     SyntheticCommands(int count, int inlineBytes) {
         this.count = count;
         this.inlineBytes = inlineBytes;
@@ -49,7 +53,8 @@ final class SyntheticCommands {
     List<byte[]> encoded() {
         List<byte[]> log = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            String key = "folder-" + random.nextInt(DIRECTORIES) + "/object-" + random.nextInt(count);
+            String key =
+                    "folder-" + random.nextInt(DIRECTORIES) + "/object-" + random.nextInt(count);
             log.add(
                     COMMAND.encode(
                             i % DELETE_INTERVAL == 0

@@ -1,4 +1,4 @@
-/** How fast the log is folded. */
+/** Benchmarks fold throughput. */
 @NullMarked
 package io.cyxcloud.perf.fold;
 

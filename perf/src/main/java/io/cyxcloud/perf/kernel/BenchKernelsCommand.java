@@ -1,27 +1,32 @@
 package io.cyxcloud.perf.kernel;
 
-import java.io.Console;
-import java.io.PrintWriter;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.runner.RunnerException;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import java.io.Console;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
 /**
- * Implements {@code cyxcloud bench kernels}, which measures each kernel on one core against its baseline.
+ * Implements {@code cyxcloud bench kernels}, which measures each kernel on one core against its
+ * baseline.
  */
 @Command(
         name = "kernels",
         mixinStandardHelpOptions = true,
-        description = "Measure erasure coding, hashing and encryption on one core against baselines.",
+        description =
+                "Measure erasure coding, hashing and encryption on one core against baselines.",
         footer = {
-            "Each kernel runs in its own warmed-up JVM (JMH). GB/s is based on CPU time and shown for the median and the best iteration.",
+            "Each kernel runs in its own warmed-up JVM (JMH). GB/s is based on CPU time and shown"
+                + " for the median and the best iteration.",
             "With AVX2 only: CYXCLOUD_JAVA_OPTS=-XX:UseAVX=2 cyxcloud bench kernels"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -35,10 +40,13 @@ public final class BenchKernelsCommand implements Callable<Integer> {
             names = "--filter",
             defaultValue = "",
             paramLabel = "TEXT",
-            description = "Measure only kernels whose name contains this text, and their baselines.")
+            description =
+                    "Measure only kernels whose name contains this text, and their baselines.")
     String filter;
 
-    @Option(names = "--quick", description = "Run for a third of the time. Results may be off by 5 to 10%%.")
+    @Option(
+            names = "--quick",
+            description = "Run for a third of the time. Results may be off by 5 to 10%%.")
     boolean quick;
 
     @Option(names = "--json", description = "Print the results as one line of JSON.")
@@ -47,9 +55,7 @@ public final class BenchKernelsCommand implements Callable<Integer> {
     @Option(names = "--list", description = "List the kernel names without measuring.")
     boolean list;
 
-    /**
- * Lets tests override the plan with a much shorter one.
- */
+    /** Lets tests override the plan with a much shorter one. */
     @Nullable KernelPlan plan;
 
     @Override

@@ -1,14 +1,17 @@
 package io.cyxcloud.perf.kernel;
 
 import io.cyxcloud.shardstore.hash.Blake3;
+
+import org.bouncycastle.crypto.digests.Blake3Digest;
+
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.bouncycastle.crypto.digests.Blake3Digest;
 
 /**
- * Compares BLAKE3 of off-heap shards, singly and a stripe at a time, with BouncyCastle's BLAKE3 of an array.
+ * Compares BLAKE3 of off-heap shards, singly and a stripe at a time, with BouncyCastle's BLAKE3 of
+ * an array.
  */
 final class Blake3Family implements KernelFamily {
     private static final String TASK = "BLAKE3";
@@ -32,7 +35,12 @@ final class Blake3Family implements KernelFamily {
                             () -> batched(bytes)));
             cases.add(
                     new KernelCase(
-                            TASK, size.text(), "BouncyCastle", true, bytes, () -> bouncyCastle(bytes)));
+                            TASK,
+                            size.text(),
+                            "BouncyCastle",
+                            true,
+                            bytes,
+                            () -> bouncyCastle(bytes)));
         }
         return cases;
     }

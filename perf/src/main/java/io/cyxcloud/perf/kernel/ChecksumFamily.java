@@ -1,9 +1,10 @@
 package io.cyxcloud.perf.kernel;
 
 import io.cyxcloud.events.checksum.Crc;
-import io.cyxcloud.ingest.core.checksum.Crc64Nvme;
-import io.cyxcloud.ingest.digest.Md5;
-import io.cyxcloud.ingest.digest.Md5Group;
+import io.cyxcloud.ingest.checksum.Md5;
+import io.cyxcloud.ingest.checksum.Md5Group;
+import io.cyxcloud.ingest.checksum.core.Crc64Nvme;
+
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -12,7 +13,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Measures the S3 checksums: CRC-64/NVME against slicing tables, CRC combination, and MD5 of several messages interleaved in 32 KiB pieces against the JDK's MD5.
+ * Measures the S3 checksums: CRC-64/NVME against slicing tables, CRC combination, and MD5 of
+ * several messages interleaved in 32 KiB pieces against the JDK's MD5.
  */
 final class ChecksumFamily implements KernelFamily {
     private static final int PIECE_BYTES = 32 << 10;
@@ -77,7 +79,8 @@ final class ChecksumFamily implements KernelFamily {
             String size = streams + " x 1 MiB";
             long bytes = (long) streams * MESSAGE_BYTES;
             cases.add(
-                    new KernelCase("MD5", size, "cyxcloud", false, bytes, () -> multiBuffer(streams)));
+                    new KernelCase(
+                            "MD5", size, "cyxcloud", false, bytes, () -> multiBuffer(streams)));
             cases.add(new KernelCase("MD5", size, "JDK", true, bytes, () -> oneByOne(streams)));
         }
         return cases;

@@ -1,14 +1,17 @@
 package io.cyxcloud.perf.kernel;
 
-import io.cyxcloud.ingest.coding.Coders;
-import io.cyxcloud.ingest.core.rs.Coder;
-import io.cyxcloud.ingest.core.rs.ReedSolomon;
+import io.cyxcloud.ingest.erasure.Coders;
+import io.cyxcloud.ingest.erasure.core.Coder;
+import io.cyxcloud.ingest.erasure.core.ReedSolomon;
+
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Measures RS(10,4) with the active coder, with ISA-L if installed, and with the {@link TableLoop} baseline. Block encoding is measured with every coder, and also on heap arrays. Throughput counts the data shards read.
+ * Measures RS(10,4) with the active coder, with ISA-L if installed, and with the {@link TableLoop}
+ * baseline. Block encoding is measured with every coder, and also on heap arrays. Throughput counts
+ * the data shards read.
  */
 final class CodingFamily implements KernelFamily {
     private static final int K = 10;

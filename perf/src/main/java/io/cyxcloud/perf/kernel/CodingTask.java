@@ -1,14 +1,14 @@
 package io.cyxcloud.perf.kernel;
 
-import io.cyxcloud.ingest.core.rs.ReedSolomon;
+import io.cyxcloud.ingest.erasure.core.ReedSolomon;
+
+import org.jspecify.annotations.Nullable;
+
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The erasure coding operations that are measured.
- */
+/** The erasure coding operations that are measured. */
 enum CodingTask {
     ENCODE("encode") {
         @Override
@@ -34,9 +34,7 @@ enum CodingTask {
         }
     },
 
-    /**
- * Rebuilds the first four data shards, which is the worst case.
- */
+    /** Rebuilds the first four data shards, which is the worst case. */
     REBUILD_4("rebuild 4 lost") {
         @Override
         Workload prepare(ReedSolomon code, MemorySegment[] shards) {
@@ -61,9 +59,7 @@ enum CodingTask {
         }
     },
 
-    /**
- * Updates the parity after one data shard changes.
- */
+    /** Updates the parity after one data shard changes. */
     UPDATE("update by 1") {
         @Override
         int shardsRead(int dataShards) {
@@ -125,22 +121,19 @@ enum CodingTask {
         return title;
     }
 
-    /**
- * Returns the number of shards that count towards throughput.
- */
+    /** Returns the number of shards that count towards throughput. */
     int shardsRead(int dataShards) {
         return dataShards;
     }
 
     /**
- * Prepares the workload.
- * @param shards k + m shards, with content in the data shards
- */
+     * Prepares the workload.
+     *
+     * @param shards k + m shards, with content in the data shards
+     */
     abstract Workload prepare(ReedSolomon code, MemorySegment[] shards);
 
-    /**
- * Prepares the baseline workload, using the matrix of {@code reference}.
- */
+    /** Prepares the baseline workload, using the matrix of {@code reference}. */
     abstract Workload baseline(ReedSolomon reference, byte[][] shards);
 
     static TableLoop encoding(ReedSolomon reference) {

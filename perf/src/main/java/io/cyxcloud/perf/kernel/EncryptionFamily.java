@@ -1,14 +1,13 @@
 package io.cyxcloud.perf.kernel;
 
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.ingest.seal.DataKey;
-import io.cyxcloud.ingest.seal.SegmentCipher;
+import io.cyxcloud.ingest.crypto.DataKey;
+import io.cyxcloud.ingest.crypto.SegmentCipher;
+
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/**
- * Measures AES-256-GCM on one segment, between heap arrays.
- */
+/** Measures AES-256-GCM on one segment, between heap arrays. */
 final class EncryptionFamily implements KernelFamily {
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final int NONCE_PREFIX_BYTES = 8;

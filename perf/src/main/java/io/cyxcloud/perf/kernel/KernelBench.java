@@ -1,10 +1,5 @@
 package io.cyxcloud.perf.kernel;
 
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Consumer;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.RunResult;
@@ -15,13 +10,18 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
 /**
- * Runs {@link KernelBenchmark} for each kernel in turn. Forked JVMs inherit this JVM's options and class path. Not thread-safe.
+ * Runs {@link KernelBenchmark} for each kernel in turn. Forked JVMs inherit this JVM's options and
+ * class path. Not thread-safe.
  */
 final class KernelBench {
-    /**
- * Disables JMH's lock file. Whether to run benchmarks concurrently is left to the user.
- */
+    /** Disables JMH's lock file. Whether to run benchmarks concurrently is left to the user. */
     private static final String NO_LOCK = "jmh.ignoreLock";
 
     private static final String ALLOCATION = "gc.alloc.rate.norm";
@@ -37,9 +37,10 @@ final class KernelBench {
     }
 
     /**
- * Measures the given cases.
- * @throws RunnerException if a kernel fails; the cause identifies it
- */
+     * Measures the given cases.
+     *
+     * @throws RunnerException if a kernel fails; the cause identifies it
+     */
     List<KernelResult> run(List<KernelCase> cases) throws RunnerException {
         System.setProperty(NO_LOCK, "true");
         List<KernelResult> lines = new ArrayList<>();

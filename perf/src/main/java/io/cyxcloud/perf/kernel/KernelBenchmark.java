@@ -1,9 +1,7 @@
 package io.cyxcloud.perf.kernel;
 
 import com.sun.management.OperatingSystemMXBean;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
-import java.util.concurrent.TimeUnit;
+
 import org.openjdk.jmh.annotations.AuxCounters;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -20,10 +18,17 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 import org.openjdk.jmh.infra.Blackhole;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.util.concurrent.TimeUnit;
+
 /**
- * Exposes the {@link KernelCatalogue} to JMH. The kernel is a parameter, and each runs in its own JVM so that one kernel's JIT profile cannot slow another. Run it with {@link KernelBench}, or with JMH's {@code Main} and {@code -p kernel=blake3/64-kib/cyxcloud}.
- * 
- * <p>Besides wall-clock time it measures the thread's CPU time, which reflects single-core speed even on a busy machine. Workloads that use other threads are measured in process CPU time.
+ * Exposes the {@link KernelCatalogue} to JMH. The kernel is a parameter, and each runs in its own
+ * JVM so that one kernel's JIT profile cannot slow another. Run it with {@link KernelBench}, or
+ * with JMH's {@code Main} and {@code -p kernel=blake3/64-kib/cyxcloud}.
+ *
+ * <p>Besides wall-clock time it measures the thread's CPU time, which reflects single-core speed
+ * even on a busy machine. Workloads that use other threads are measured in process CPU time.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -36,9 +41,11 @@ import org.openjdk.jmh.infra.Blackhole;
             "--add-modules=jdk.incubator.vector",
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
-            // Use one carrier thread, because two threads that share a core would each be counted in full.
+            // Use one carrier thread, because two threads that share a core would each be counted
+            // in full.
             "-Djdk.virtualThreadScheduler.parallelism=1",
-            // Compile synchronously, because on a busy machine the warm-up could end before compilation does.
+            // Compile synchronously, because on a busy machine the warm-up could end before
+            // compilation does.
             "-Xbatch"
         })
 public class KernelBenchmark {
@@ -51,16 +58,15 @@ public class KernelBenchmark {
     private String kernel = "";
 
     /**
- * The warm-up duration in CPU time. On a busy machine, a wall-clock warm-up may be too short for the JIT.
- */
+     * The warm-up duration in CPU time. On a busy machine, a wall-clock warm-up may be too short
+     * for the JIT.
+     */
     @Param("3000")
     private int warmupCpuMs;
 
     private Workload workload = () -> kernel;
 
-    /**
- * Per-iteration counters. JMH requires them to be public.
- */
+    /** Per-iteration counters. JMH requires them to be public. */
     @State(Scope.Thread)
     @AuxCounters(AuxCounters.Type.EVENTS)
     public static class CpuTime {
@@ -91,8 +97,8 @@ public class KernelBenchmark {
     }
 
     /**
- * Lengthens warm-ups measured in process CPU time, which the JIT compiler dominates at first.
- */
+     * Lengthens warm-ups measured in process CPU time, which the JIT compiler dominates at first.
+     */
     private long warmupFactor() {
         return workload.usesOtherThreads() ? 4 : 1;
     }

@@ -4,7 +4,9 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
- * One row of the results: a task at a size, run by one kernel. Cases with the same task and size are compared with their baseline.
+ * One row of the results: a task at a size, run by one kernel. Cases with the same task and size
+ * are compared with their baseline.
+ *
  * @param size the display size, such as {@code 64 KiB}
  * @param baseline whether this case is the baseline for its task and size
  * @param bytes the bytes processed per run, used to compute throughput
@@ -24,8 +26,8 @@ public record KernelCase(
     }
 
     /**
- * Returns the unique id used as the JMH parameter, such as {@code rs-10-4-encode/64-kib/wide}.
- */
+     * Returns the unique id used as the JMH parameter, such as {@code rs-10-4-encode/64-kib/wide}.
+     */
     String id() {
         return slug(task) + "/" + slug(size) + "/" + slug(kernel);
     }

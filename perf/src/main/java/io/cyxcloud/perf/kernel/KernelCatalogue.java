@@ -4,9 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * All cases of {@code cyxcloud bench kernels}. To measure a new kernel, add its family here.
- */
+/** All cases of {@code cyxcloud bench kernels}. To measure a new kernel, add its family here. */
 final class KernelCatalogue {
     private static final List<KernelFamily> FAMILIES =
             List.of(
@@ -23,9 +21,7 @@ final class KernelCatalogue {
         return FAMILIES.stream().flatMap(family -> family.cases().stream()).toList();
     }
 
-    /**
- * Returns the case with this id. Called in the measuring process.
- */
+    /** Returns the case with this id. Called in the measuring process. */
     static KernelCase find(String id) {
         return cases().stream()
                 .filter(candidate -> candidate.id().equals(id))
@@ -33,9 +29,7 @@ final class KernelCatalogue {
                 .orElseThrow(() -> new IllegalArgumentException("no kernel '" + id + "'"));
     }
 
-    /**
- * Returns the cases whose id or names contain the text, ignoring case, and their baselines.
- */
+    /** Returns the cases whose id or names contain the text, ignoring case, and their baselines. */
     static List<KernelCase> matching(String filter) {
         String wanted = filter.toLowerCase(Locale.ROOT);
         List<KernelCase> all = cases();

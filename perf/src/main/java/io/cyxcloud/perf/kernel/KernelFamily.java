@@ -2,9 +2,7 @@ package io.cyxcloud.perf.kernel;
 
 import java.util.List;
 
-/**
- * A group of related kernels, in display order.
- */
+/** A group of related kernels, in display order. */
 interface KernelFamily {
     List<KernelCase> cases();
 }

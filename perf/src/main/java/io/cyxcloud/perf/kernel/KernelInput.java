@@ -4,9 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.SplittableRandom;
 
-/**
- * Generates deterministic input data for the kernels.
- */
+/** Generates deterministic input data for the kernels. */
 final class KernelInput {
     private static final long SEED = 1;
     private static final int ALIGNMENT_BYTES = 64;
@@ -26,9 +24,7 @@ final class KernelInput {
         return arrays;
     }
 
-    /**
- * Returns contiguous off-heap segments, laid out like the shards of a chunk.
- */
+    /** Returns contiguous off-heap segments, laid out like the shards of a chunk. */
     static MemorySegment[] segments(int count, int bytes) {
         MemorySegment all = Arena.ofAuto().allocate((long) count * bytes, ALIGNMENT_BYTES);
         all.copyFrom(MemorySegment.ofArray(array(count * bytes)));

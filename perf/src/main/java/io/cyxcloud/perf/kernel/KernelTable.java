@@ -2,6 +2,7 @@ package io.cyxcloud.perf.kernel;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import java.util.ArrayList;
 import java.util.Formatter;
 import java.util.LinkedHashMap;
@@ -10,17 +11,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/**
- * Formats kernel results as a table or as one line of JSON.
- */
+/** Formats kernel results as a table or as one line of JSON. */
 record KernelTable(MachineInfo machine, List<KernelResult> lines) {
     KernelTable {
         lines = List.copyOf(lines);
     }
 
     /**
- * Returns the speedup over the baseline of the same task and size, or empty if there is none.
- */
+     * Returns the speedup over the baseline of the same task and size, or empty if there is none.
+     */
     OptionalDouble ratio(KernelResult line) {
         return lines.stream()
                 .filter(other -> other.kernel().baseline())

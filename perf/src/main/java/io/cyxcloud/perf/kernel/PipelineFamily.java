@@ -14,22 +14,25 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.WrappedKey;
-import io.cyxcloud.ingest.BodySource;
-import io.cyxcloud.ingest.ChunkDirectory;
-import io.cyxcloud.ingest.ChunkTarget;
-import io.cyxcloud.ingest.IngestConfig;
-import io.cyxcloud.ingest.coding.Coders;
-import io.cyxcloud.ingest.core.checksum.Crc64Nvme;
-import io.cyxcloud.ingest.core.rs.Coder;
-import io.cyxcloud.ingest.seal.DataKey;
-import io.cyxcloud.ingest.seal.KeyProvider;
-import io.cyxcloud.ingest.seal.KeyRing;
+import io.cyxcloud.ingest.api.BodySource;
+import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.api.ChunkTarget;
+import io.cyxcloud.ingest.api.IngestConfig;
+import io.cyxcloud.ingest.checksum.core.Crc64Nvme;
+import io.cyxcloud.ingest.crypto.DataKey;
+import io.cyxcloud.ingest.crypto.KeyProvider;
+import io.cyxcloud.ingest.erasure.Coders;
+import io.cyxcloud.ingest.erasure.core.Coder;
+import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.shards.Workspace;
 import io.cyxcloud.ingest.write.PipelinedWriter;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,10 +45,11 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the write path without the network. A body is checksummed, encrypted, erasure coded, hashed and passed to nodes that acknowledge immediately. It runs on virtual threads, which {@link KernelBenchmark} limits to one core.
+ * Measures the write path without the network. A body is checksummed, encrypted, erasure coded,
+ * hashed and passed to nodes that acknowledge immediately. It runs on virtual threads, which {@link
+ * KernelBenchmark} limits to one core.
  */
 final class PipelineFamily implements KernelFamily {
     private static final String TASK = "write pipeline";
@@ -53,9 +57,7 @@ final class PipelineFamily implements KernelFamily {
     private static final long MEMORY_BYTES = 32L << 20;
     private static final String SIZE = "16 MiB";
 
-    /**
- * A body checksum, which receives every piece in order.
- */
+    /** A body checksum, which receives every piece in order. */
     private interface BodyChecksum extends Consumer<ByteBuffer> {}
 
     @Override
@@ -135,9 +137,7 @@ final class PipelineFamily implements KernelFamily {
         };
     }
 
-    /**
- * A no-op stand-in for 14 nodes, the event log and the key ring.
- */
+    /** A no-op stand-in for 14 nodes, the event log and the key ring. */
     private static final class Sink
             implements ShardTransport, DataPathLog, ChunkDirectory, KeyRing {
         private static final CompletableFuture<@Nullable Void> DONE =

@@ -1,11 +1,14 @@
 package io.cyxcloud.perf.kernel;
 
-import io.cyxcloud.events.value.ReedSolomonFamily;
 import io.cyxcloud.events.value.CodeFamily;
 import io.cyxcloud.events.value.LocalGroups;
-import io.cyxcloud.ingest.coding.Coders;
-import io.cyxcloud.ingest.core.rs.ErasureCode;
+import io.cyxcloud.events.value.ReedSolomonFamily;
+import io.cyxcloud.ingest.erasure.Coders;
+import io.cyxcloud.ingest.erasure.core.ErasureCode;
 import io.cyxcloud.shardstore.hash.Blake3;
+
+import org.jspecify.annotations.Nullable;
+
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -13,10 +16,11 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the CPU cost of repairing one lost data shard with each code: verifying the source checksums, decoding, and hashing the result. The case name shows the bytes read. Throughput counts the chunk's data, so it is inversely proportional to repair time across codes.
+ * Measures the CPU cost of repairing one lost data shard with each code: verifying the source
+ * checksums, decoding, and hashing the result. The case name shows the bytes read. Throughput
+ * counts the chunk's data, so it is inversely proportional to repair time across codes.
  */
 final class RepairFamily implements KernelFamily {
     private static final int CHUNK_BYTES = 4 << 20;
@@ -24,11 +28,12 @@ final class RepairFamily implements KernelFamily {
     private static final int LOST = 0;
     private static final double MIB = 1 << 20;
 
-    /**
- * The last code is the baseline.
- */
+    /** The last code is the baseline. */
     private static final List<CodeFamily> CODES =
-            List.of(new LocalGroups(12, 2, 2), new ReedSolomonFamily(12, 4), new ReedSolomonFamily(10, 4));
+            List.of(
+                    new LocalGroups(12, 2, 2),
+                    new ReedSolomonFamily(12, 4),
+                    new ReedSolomonFamily(10, 4));
 
     @Override
     public List<KernelCase> cases() {
@@ -69,9 +74,7 @@ final class RepairFamily implements KernelFamily {
         };
     }
 
-    /**
- * Computes a checksum per block, as the shard client does.
- */
+    /** Computes a checksum per block, as the shard client does. */
     private static void check(MemorySegment shard, CRC32C crc) {
         ByteBuffer bytes = shard.asByteBuffer();
         for (int from = 0; from < bytes.capacity(); from += CHECKED_BYTES) {

@@ -4,9 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/**
- * The slicing-by-8 baseline for CRC-64/NVME, with eight tables of 2 KiB.
- */
+/** The slicing-by-8 baseline for CRC-64/NVME, with eight tables of 2 KiB. */
 final class SlicingCrc64 {
     private static final long POLYNOMIAL = 0x9A6C9329AC4BC9B5L;
     private static final VarHandle LONGS =
@@ -24,9 +22,7 @@ final class SlicingCrc64 {
         }
     }
 
-    /**
- * Returns the CRC of a message whose length is a multiple of eight.
- */
+    /** Returns the CRC of a message whose length is a multiple of eight. */
     long of(byte[] message) {
         long[] t = table;
         long crc = -1;

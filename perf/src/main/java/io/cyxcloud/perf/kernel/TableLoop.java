@@ -1,10 +1,14 @@
 package io.cyxcloud.perf.kernel;
 
-import java.lang.foreign.MemorySegment;
 import org.openjdk.jmh.annotations.CompilerControl;
 
+import java.lang.foreign.MemorySegment;
+
 /**
- * The baseline for the coding kernels: bytewise matrix multiplication with a 256-entry table per coefficient. Inputs form the outer loop and outputs the inner one, the order that Backblaze's JavaReedSolomon found fastest. The innermost loops are not inlined, because inlining makes them six times slower.
+ * The baseline for the coding kernels: bytewise matrix multiplication with a 256-entry table per
+ * coefficient. Inputs form the outer loop and outputs the inner one, the order that Backblaze's
+ * JavaReedSolomon found fastest. The innermost loops are not inlined, because inlining makes them
+ * six times slower.
  */
 final class TableLoop {
     private static final int POLYNOMIAL = 0x11D;
@@ -13,16 +17,15 @@ final class TableLoop {
     private final int[][] matrix;
 
     /**
- * Creates a loop for a matrix.
- * @param matrix one row per output and one column per input
- */
+     * Creates a loop for a matrix.
+     *
+     * @param matrix one row per output and one column per input
+     */
     TableLoop(int[][] matrix) {
         this.matrix = matrix;
     }
 
-    /**
- * Recovers the matrix of a linear map by applying the map to unit vectors.
- */
+    /** Recovers the matrix of a linear map by applying the map to unit vectors. */
     static TableLoop of(int inputs, int outputs, LinearMap map) {
         int[][] matrix = new int[outputs][inputs];
         for (int column = 0; column < inputs; column++) {
@@ -37,9 +40,7 @@ final class TableLoop {
         return new TableLoop(matrix);
     }
 
-    /**
- * Multiplies the inputs by the matrix, overwriting the outputs.
- */
+    /** Multiplies the inputs by the matrix, overwriting the outputs. */
     void run(byte[][] inputs, byte[][] outputs) {
         for (int column = 0; column < inputs.length; column++) {
             byte[] input = inputs[column];
@@ -96,9 +97,7 @@ final class TableLoop {
         return sum;
     }
 
-    /**
- * A bytewise linear map from inputs to outputs.
- */
+    /** A bytewise linear map from inputs to outputs. */
     interface LinearMap {
         void apply(MemorySegment[] inputs, MemorySegment[] outputs);
     }

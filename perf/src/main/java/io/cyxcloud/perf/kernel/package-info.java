@@ -1,4 +1,4 @@
-/** The kernels measured with JMH: what one core does, beside baselines. */
+/** JMH benchmarks of the single-core kernels, with baselines. */
 @NullMarked
 package io.cyxcloud.perf.kernel;
 

@@ -18,8 +18,9 @@ public record ByteSize(long bytes) {
     }
 
     /**
- * Parses a size. Units are powers of 1,024 whether written {@code k}, {@code KB} or {@code KiB}.
- */
+     * Parses a size. Units are powers of 1,024 whether written {@code k}, {@code KB} or {@code
+     * KiB}.
+     */
     public static ByteSize parse(String text) {
         Matcher matcher = TEXT.matcher(text.strip().toLowerCase(Locale.ROOT));
         if (!matcher.matches()) {
@@ -32,9 +33,7 @@ public record ByteSize(long bytes) {
                 Math.round(Double.parseDouble(matcher.group(1)) * (1L << (10 * power))));
     }
 
-    /**
- * Formats the size in the largest unit that gives an integer.
- */
+    /** Formats the size in the largest unit that gives an integer. */
     @Override
     public String toString() {
         String[] units = {"B", "KiB", "MiB", "GiB", "TiB"};

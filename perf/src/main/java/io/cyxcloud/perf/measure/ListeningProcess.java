@@ -21,16 +21,15 @@ public final class ListeningProcess {
 
     private ListeningProcess() {}
 
-    /**
- * Returns the id of the local process that listens on the port, if it can be found.
- */
+    /** Returns the id of the local process that listens on the port, if it can be found. */
     public static Optional<Long> onPort(int port) {
         return onPort(Path.of("/proc"), port);
     }
 
     /**
- * Returns the topmost consecutive ancestor whose command line contains {@code commandMark}, such as the cluster's supervisor, or else {@code pid}.
- */
+     * Returns the topmost consecutive ancestor whose command line contains {@code commandMark},
+     * such as the cluster's supervisor, or else {@code pid}.
+     */
     public static long topmost(long pid, String commandMark, ProcessTable table) {
         long top = pid;
         Optional<Long> parent = table.parentOf(top);
@@ -62,8 +61,8 @@ public final class ListeningProcess {
     }
 
     /**
- * Returns the inodes of the sockets that listen on the port, formatted as {@code socket:[N]}.
- */
+     * Returns the inodes of the sockets that listen on the port, formatted as {@code socket:[N]}.
+     */
     static Set<String> listeningInodes(List<String> tcpLines, int port) {
         String suffix = String.format(Locale.ROOT, ":%04X", port);
         Set<String> inodes = new HashSet<>();

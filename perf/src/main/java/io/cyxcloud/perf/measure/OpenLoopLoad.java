@@ -7,15 +7,18 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 
 /**
- * An open-loop load generator: it starts operations at a fixed rate, whether or not earlier ones have finished. Latency counts from each operation's scheduled start, which avoids coordinated omission. Single use; not thread-safe.
+ * An open-loop load generator: it starts operations at a fixed rate, whether or not earlier ones
+ * have finished. Latency counts from each operation's scheduled start, which avoids coordinated
+ * omission. Single use; not thread-safe.
  */
 public final class OpenLoopLoad {
     private static final int IN_FLIGHT_MAX = 2_000;
     private static final long DRAIN_TIMEOUT_SECONDS = 60;
 
     /**
- * Operations due within this interval start together, and the delay counts in their latency. Waking up for each one would take a sixth of a core from the system under test.
- */
+     * Operations due within this interval start together, and the delay counts in their latency.
+     * Waking up for each one would take a sixth of a core from the system under test.
+     */
     private static final long STEP_NS = 500_000;
 
     private final LongConsumer operation;
@@ -24,16 +27,15 @@ public final class OpenLoopLoad {
     private final Semaphore free = new Semaphore(IN_FLIGHT_MAX);
 
     /**
- * Creates a load.
- * @param operation receives the call's sequence number; called concurrently
- */
+     * Creates a load.
+     *
+     * @param operation receives the call's sequence number; called concurrently
+     */
     public OpenLoopLoad(LongConsumer operation) {
         this.operation = operation;
     }
 
-    /**
- * The result of a run. The rate covers the time until the last operation finished.
- */
+    /** The result of a run. The rate covers the time until the last operation finished. */
     public record Result(double perSecond, long p50Ns, long p99Ns, long maxNs, long failed) {
         public static Result of(double perSecond, LatencyHistogram latencies, long failed) {
             return new Result(
@@ -45,9 +47,7 @@ public final class OpenLoopLoad {
         }
     }
 
-    /**
- * Runs the load at the given rate for the given duration.
- */
+    /** Runs the load at the given rate for the given duration. */
     public Result run(int perSecond, double seconds) throws InterruptedException {
         long startNs = System.nanoTime();
         long count = Math.round(perSecond * seconds);

@@ -2,10 +2,12 @@ package io.cyxcloud.perf.measure;
 
 /**
  * Selected fields of {@code /proc/PID/stat}; see proc(5).
+ *
  * @param pid the process id
  * @param parentPid the parent's process id
  * @param sessionId the session leader's process id
- * @param cpuTicks the user and system time of the process and its reaped children, at {@link #TICKS_PER_SECOND}
+ * @param cpuTicks the user and system time of the process and its reaped children, at {@link
+ *     #TICKS_PER_SECOND}
  * @param residentPages the resident set size, in pages
  */
 public record ProcStat(

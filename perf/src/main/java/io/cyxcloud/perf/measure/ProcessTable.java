@@ -15,13 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * An immutable snapshot of the running processes, read from {@code /proc}. Linux only.
- */
+/** An immutable snapshot of the running processes, read from {@code /proc}. Linux only. */
 public final class ProcessTable {
-    /**
- * The page size on x86-64 and on most ARM kernels.
- */
+    /** The page size on x86-64 and on most ARM kernels. */
     private static final int PAGE_BYTES = 4_096;
 
     private final Map<Long, ProcStat> processes;
@@ -67,9 +63,7 @@ public final class ProcessTable {
         return Optional.ofNullable(processes.get(pid)).map(ProcStat::parentPid);
     }
 
-    /**
- * Returns the running roots and all their descendants.
- */
+    /** Returns the running roots and all their descendants. */
     public Set<Long> treeOf(Collection<Long> roots) {
         Map<Long, List<Long>> children = new HashMap<>();
         processes
@@ -88,9 +82,7 @@ public final class ProcessTable {
         return tree;
     }
 
-    /**
- * Returns the total CPU seconds used by the roots and their descendants.
- */
+    /** Returns the total CPU seconds used by the roots and their descendants. */
     public double cpuSecondsOf(Collection<Long> roots) {
         long ticks = 0;
         for (long pid : treeOf(roots)) {
@@ -101,8 +93,9 @@ public final class ProcessTable {
     }
 
     /**
- * Returns the resident memory of the roots and their descendants. Shared pages count once per process.
- */
+     * Returns the resident memory of the roots and their descendants. Shared pages count once per
+     * process.
+     */
     public long residentBytesOf(Collection<Long> roots) {
         long pages = 0;
         for (long pid : treeOf(roots)) {

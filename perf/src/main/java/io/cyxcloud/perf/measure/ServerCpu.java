@@ -9,22 +9,21 @@ import java.util.OptionalDouble;
 
 /**
  * Measures the CPU time of the server under test, as the sum over its process trees.
+ *
  * @param roots the root process ids; empty if the server is remote or unknown
  * @param note a line for the report that describes the measured processes
  */
 public record ServerCpu(List<Long> roots, String note) {
     /**
- * Identifies CyxCloud processes, so that a supervisor is counted together with its children.
- */
-    private static final String COMMAND_MARK = "io.cyxcloud.infra";
+     * Identifies CyxCloud processes, so that a supervisor is counted together with its children.
+     */
+    private static final String COMMAND_MARK = "io.cyxcloud.cli";
 
     public ServerCpu {
         roots = List.copyOf(roots);
     }
 
-    /**
- * Selects the given processes or, if there are none, the one that listens at the endpoint.
- */
+    /** Selects the given processes or, if there are none, the one that listens at the endpoint. */
     public static ServerCpu of(List<Long> pids, URI endpoint) {
         if (!ProcessTable.isSupported()) {
             return new ServerCpu(List.of(), "not measured: needs Linux's /proc");
@@ -47,9 +46,7 @@ public record ServerCpu(List<Long> roots, String note) {
                 .orElseGet(() -> new ServerCpu(List.of(), "not measured: specify --server-pid"));
     }
 
-    /**
- * Returns the CPU seconds so far, or empty if there are no roots or one has exited.
- */
+    /** Returns the CPU seconds so far, or empty if there are no roots or one has exited. */
     public OptionalDouble seconds() {
         if (roots.isEmpty()) {
             return OptionalDouble.empty();

@@ -1,24 +1,29 @@
 package io.cyxcloud.perf.measure;
 
-import io.cyxcloud.infra.process.Precedence;
+import io.cyxcloud.server.process.Precedence;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Sets the CPU priority of this process and its children. Linux divides CPU time among sessions first, so nice values apply only within a session; see "The autogroup feature" in sched(7).
+ * Sets the CPU priority of this process and its children. Linux divides CPU time among sessions
+ * first, so nice values apply only within a session; see "The autogroup feature" in sched(7).
  */
 public final class SessionPriority {
     private SessionPriority() {}
 
     /**
- * Sets the nice value of this process, and of its session if it is the session leader. Any other session belongs to the caller and would keep the value afterwards.
- * @return a human-readable description of the result
- */
+     * Sets the nice value of this process, and of its session if it is the session leader. Any
+     * other session belongs to the caller and would keep the value afterwards.
+     *
+     * @return a human-readable description of the result
+     */
     public static String renice(int nice) {
         if (!Precedence.renice(nice)) {
-            return "nice %d is not allowed here: other load on the machine will affect the results".formatted(nice);
+            return "nice %d is not allowed here: other load on the machine will affect the results"
+                    .formatted(nice);
         }
         return "nice %d, for %s".formatted(nice, reniceOwn(nice) ? "the session" : "threads only");
     }

@@ -3,9 +3,7 @@ package io.cyxcloud.perf.measure;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/**
- * Parses byte sizes in command-line options.
- */
+/** Parses byte sizes in command-line options. */
 public final class SizeConverter implements ITypeConverter<ByteSize> {
     @Override
     public ByteSize convert(String text) {

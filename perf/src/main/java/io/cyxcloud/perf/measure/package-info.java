@@ -1,4 +1,4 @@
-/** What benchmarks measure with: latency histograms, CPU time of process trees, sizes. */
+/** Measurement tools: latency, CPU time of process trees and paced load. */
 @NullMarked
 package io.cyxcloud.perf.measure;
 

@@ -7,11 +7,18 @@ import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.perf.measure.LatencyHistogram;
 import io.cyxcloud.perf.measure.OpenLoopLoad;
 import io.cyxcloud.perf.measure.SessionPriority;
-import io.cyxcloud.placement.client.Metadata;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.server.process.DirectoryTree;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -25,22 +32,21 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
- * Implements {@code cyxcloud bench metadata}, which measures lookups, commits and listings at several key counts.
+ * Implements {@code cyxcloud bench metadata}, which measures lookups, commits and listings at
+ * several key counts.
  */
 @Command(
         name = "metadata",
         mixinStandardHelpOptions = true,
         description = {
-            "Measure lookups, commits and listings on one metadata instance and one broker, each in",
-            "its own process, over HTTP/2 with mutual TLS. Latency counts from a request's scheduled",
-            "start. Each round prints a line with the CPU time per operation in the instance and in",
+            "Measure lookups, commits and listings on one metadata instance and one broker, each"
+                + " in",
+            "its own process, over HTTP/2 with mutual TLS. Latency counts from a request's"
+                + " scheduled",
+            "start. Each round prints a line with the CPU time per operation in the instance and"
+                + " in",
             "the other two processes. The medians are compared with the performance targets."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -49,9 +55,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
     private static final int WARMUP_KEYS = 10_000;
     private static final int WARMUP_STEPS = 3;
 
-    /**
- * Small pages, because full pages are too few to get the per-page code compiled.
- */
+    /** Small pages, because full pages are too few to get the per-page code compiled. */
     private static final int WARMUP_PAGE_KEYS = 40;
 
     @Spec CommandSpec spec;
@@ -108,12 +112,15 @@ public final class BenchMetadataCommand implements Callable<Integer> {
             defaultValue = "120",
             paramLabel = "S",
             description =
-                    "Duration of the warm-up, which also writes the first keys. Default: ${DEFAULT-VALUE}.")
+                    "Duration of the warm-up, which also writes the first keys. Default:"
+                        + " ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Option(
             names = "--restore",
-            description = "At the end, delete the instance's state and measure how long it takes to restore.")
+            description =
+                    "At the end, delete the instance's state and measure how long it takes to"
+                        + " restore.")
     boolean restore;
 
     @Option(
@@ -151,7 +158,8 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         for (long count : keys) {
             if (count < last) {
                 throw new ParameterException(
-                        spec.commandLine(), "--keys: expected ascending numbers of at least " + WARMUP_KEYS);
+                        spec.commandLine(),
+                        "--keys: expected ascending numbers of at least " + WARMUP_KEYS);
             }
             last = count;
         }
@@ -185,8 +193,8 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         return verdicts;
     }
 
-    private List<MetadataRound> measure(MetadataCluster cluster, BenchObjects objects, MetadataLoad load)
-            throws Exception {
+    private List<MetadataRound> measure(
+            MetadataCluster cluster, BenchObjects objects, MetadataLoad load) throws Exception {
         var _ = run(cluster.metadata(), objects, load, seconds * load.settlingRounds());
         List<MetadataRound> measured = new ArrayList<>();
         for (int i = 0; i < rounds; i++) {
@@ -199,8 +207,9 @@ public final class BenchMetadataCommand implements Callable<Integer> {
     }
 
     /**
- * Warms up all loads. Commits take half of the time, at a rate that stays within the first key count.
- */
+     * Warms up all loads. Commits take half of the time, at a rate that stays within the first key
+     * count.
+     */
     private void warmUp(Metadata metadata, BenchObjects objects) throws InterruptedException {
         progress("warming up for " + warmupSeconds + " s");
         double step = (double) warmupSeconds / WARMUP_STEPS;
@@ -213,7 +222,8 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         }
     }
 
-    private OpenLoopLoad.Result run(Metadata metadata, BenchObjects objects, MetadataLoad load, double time)
+    private OpenLoopLoad.Result run(
+            Metadata metadata, BenchObjects objects, MetadataLoad load, double time)
             throws InterruptedException {
         return switch (load) {
             case LOOK_UPS -> lookUp(metadata, objects.bucket(), time);
@@ -222,9 +232,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         };
     }
 
-    /**
- * Measures a restore from the changelogs, including process startup.
- */
+    /** Measures a restore from the changelogs, including process startup. */
     private void restore(MetadataCluster cluster, BucketId bucket) throws Exception {
         long rows = written.get();
         ListQuery everywhere = new ListQuery(bucket, "", "", "", 1);
@@ -283,7 +291,8 @@ public final class BenchMetadataCommand implements Callable<Integer> {
                 .run(lookups, time);
     }
 
-    private OpenLoopLoad.Result commit(Metadata metadata, BenchObjects objects, int rate, double time)
+    private OpenLoopLoad.Result commit(
+            Metadata metadata, BenchObjects objects, int rate, double time)
             throws InterruptedException {
         return new OpenLoopLoad(
                         _ -> {
@@ -295,9 +304,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
                 .run(rate, time);
     }
 
-    /**
- * Lists all keys repeatedly until the time is up.
- */
+    /** Lists all keys repeatedly until the time is up. */
     private static OpenLoopLoad.Result list(
             Metadata metadata, BucketId bucket, int pageKeys, double time) {
         LatencyHistogram pages = new LatencyHistogram();

@@ -14,13 +14,15 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Generates the benchmark's commits: 16 MiB single-stream objects, as a gateway would commit them.
@@ -46,9 +48,7 @@ final class BenchObjects {
         return bucket;
     }
 
-    /**
- * Returns a typical application key, with 1,000 objects per prefix.
- */
+    /** Returns a typical application key, with 1,000 objects per prefix. */
     static String key(long number) {
         return "folder-%06d/object-%09d".formatted(number / 1_000, number);
     }
@@ -84,8 +84,9 @@ final class BenchObjects {
     }
 
     /**
- * Appends the commits for a range of object numbers concurrently, and waits until all are in the log.
- */
+     * Appends the commits for a range of object numbers concurrently, and waits until all are in
+     * the log.
+     */
     void append(EventLog log, long from, long end) throws InterruptedException {
         Semaphore free = new Semaphore(APPENDS_IN_FLIGHT_MAX);
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();

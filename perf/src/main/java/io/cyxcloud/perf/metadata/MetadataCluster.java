@@ -1,22 +1,23 @@
 package io.cyxcloud.perf.metadata;
 
+import io.cyxcloud.cli.dev.DevCluster;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.infra.broker.BrokerLink;
-import io.cyxcloud.infra.config.ConfigLoader;
-import io.cyxcloud.infra.config.CyxConfig;
-import io.cyxcloud.infra.dev.DevCluster;
-import io.cyxcloud.infra.pki.CertificateAuthority;
-import io.cyxcloud.infra.process.DirectoryTree;
-import io.cyxcloud.infra.process.Precedence;
 import io.cyxcloud.perf.measure.OpenLoopLoad;
 import io.cyxcloud.perf.measure.ProcessTable;
-import io.cyxcloud.placement.client.Metadata;
-import io.cyxcloud.placement.client.MetadataUnavailableException;
-import io.cyxcloud.placement.client.QueryEndpoint;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.client.RemoteMetadata;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.pki.CertificateAuthority;
+import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.server.process.Precedence;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -27,14 +28,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A broker and a metadata instance in separate processes, with a client that uses HTTP/2 and mutual TLS. Thread-safe.
+ * A broker and a metadata instance in separate processes, with a client that uses HTTP/2 and mutual
+ * TLS. Thread-safe.
  */
 final class MetadataCluster implements AutoCloseable {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
-    /**
- * Ten minutes in total. A slow machine needs five to fold a million commits.
- */
+    /** Ten minutes in total. A slow machine needs five to fold a million commits. */
     private static final int CALLS_MAX = 20;
 
     private static final String INSTANCE = "placement";
@@ -51,9 +51,7 @@ final class MetadataCluster implements AutoCloseable {
         this.metadata = metadata;
     }
 
-    /**
- * Starts the cluster in an empty directory and returns once the instance responds.
- */
+    /** Starts the cluster in an empty directory and returns once the instance responds. */
     static MetadataCluster start(Path directory, Consumer<String> report) throws Exception {
         ConfigLoader loader = new ConfigLoader();
         loader.set("dev.dataDir", directory.toString(), "bench");
@@ -91,7 +89,8 @@ final class MetadataCluster implements AutoCloseable {
                 CertificateAuthority.openOrCreate(directory.resolve("pki"), Clock.systemUTC())
                         .issue(new PeerIdentity(PeerRole.GATEWAY, "bench"), List.of());
         EventLog log =
-                new EventLog(BrokerLink.access(config.kafka()), "bench", EventLog.Limits.LOW_LATENCY);
+                new EventLog(
+                        BrokerLink.access(config.kafka()), "bench", EventLog.Limits.LOW_LATENCY);
         QueryEndpoint endpoint =
                 new QueryEndpoint(
                         config.placement().host(), cluster.ports().placements().getFirst());
@@ -101,8 +100,8 @@ final class MetadataCluster implements AutoCloseable {
     }
 
     /**
- * Retries a query until it succeeds, which may take as long as the instance needs to catch up.
- */
+     * Retries a query until it succeeds, which may take as long as the instance needs to catch up.
+     */
     static void awaitResponse(Supplier<?> query) {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -117,10 +116,11 @@ final class MetadataCluster implements AutoCloseable {
     }
 
     /**
- * Kills the instance, deletes its local state and restarts it.
- * @param query a query to retry until it succeeds
- * @return the seconds from the restart to the first response
- */
+     * Kills the instance, deletes its local state and restarts it.
+     *
+     * @param query a query to retry until it succeeds
+     * @return the seconds from the restart to the first response
+     */
     double restore(Supplier<?> query) throws Exception {
         cluster.stop(INSTANCE);
         DirectoryTree.delete(state);
@@ -130,9 +130,7 @@ final class MetadataCluster implements AutoCloseable {
         return (System.nanoTime() - startNs) / 1e9;
     }
 
-    /**
- * Runs a load and measures the processes' CPU time during it.
- */
+    /** Runs a load and measures the processes' CPU time during it. */
     MetadataRound measure(long keys, Callable<OpenLoopLoad.Result> load) throws Exception {
         List<Long> instance = List.of(cluster.pid(INSTANCE));
         List<Long> all = List.of(ProcessHandle.current().pid());
@@ -143,7 +141,11 @@ final class MetadataCluster implements AutoCloseable {
         ProcessTable after = ProcessTable.read();
         double instanceCpuSeconds = after.cpuSecondsOf(instance) - before.cpuSecondsOf(instance);
         double totalCpuSeconds = after.cpuSecondsOf(all) - before.cpuSecondsOf(all);
-        return new MetadataRound(keys, result, instanceCpuSeconds / took, (totalCpuSeconds - instanceCpuSeconds) / took);
+        return new MetadataRound(
+                keys,
+                result,
+                instanceCpuSeconds / took,
+                (totalCpuSeconds - instanceCpuSeconds) / took);
     }
 
     Metadata metadata() {

@@ -1,13 +1,9 @@
 package io.cyxcloud.perf.metadata;
 
-/**
- * The metadata loads, each with its performance target on two cores with one broker.
- */
+/** The metadata loads, each with its performance target on two cores with one broker. */
 enum MetadataLoad {
     LOOK_UPS("lookups", 5_000, 2),
-    /**
- * Lists sequential pages of 1,000 keys. The rate counts entries.
- */
+    /** Lists sequential pages of 1,000 keys. The rate counts entries. */
     LISTING("listing", 100_000, Double.POSITIVE_INFINITY),
     COMMITS("commits", 3_000, 20);
 
@@ -22,15 +18,15 @@ enum MetadataLoad {
     }
 
     /**
- * Returns the unmeasured settling time, in rounds. Lookups need longer, because compactions and JIT compilation continue after the preceding writes. Commits would add too many keys in that time.
- */
+     * Returns the unmeasured settling time, in rounds. Lookups need longer, because compactions and
+     * JIT compilation continue after the preceding writes. Commits would add too many keys in that
+     * time.
+     */
     double settlingRounds() {
         return this == LOOK_UPS ? 3 : 0.5;
     }
 
-    /**
- * Returns whether the load runs at a fixed rate and is judged by its latency.
- */
+    /** Returns whether the load runs at a fixed rate and is judged by its latency. */
     boolean isFixedRate() {
         return this != LISTING;
     }

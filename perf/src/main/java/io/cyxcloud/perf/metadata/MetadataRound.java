@@ -4,12 +4,14 @@ import io.cyxcloud.perf.measure.OpenLoopLoad;
 
 /**
  * One measurement round.
+ *
  * @param keys the number of keys at the start
  * @param result the rate and latencies; for listings, entries per second and latency per page
  * @param instanceCores the metadata instance's CPU time divided by the elapsed time
  * @param otherCores the same for the broker and the client together
  */
-record MetadataRound(long keys, OpenLoopLoad.Result result, double instanceCores, double otherCores) {
+record MetadataRound(
+        long keys, OpenLoopLoad.Result result, double instanceCores, double otherCores) {
     static final String HEADING =
             "%-10s %-9s %8s %8s %8s %8s %7s %12s %10s"
                     .formatted(
@@ -28,8 +30,10 @@ record MetadataRound(long keys, OpenLoopLoad.Result result, double instanceCores
     }
 
     /**
- * Returns the CPU time of all three processes relative to that of the broker and client. Their work does not depend on the key count, so the ratio is unaffected by drift in the machine's speed.
- */
+     * Returns the CPU time of all three processes relative to that of the broker and client. Their
+     * work does not depend on the key count, so the ratio is unaffected by drift in the machine's
+     * speed.
+     */
     double cost() {
         return (instanceCores + otherCores) / otherCores;
     }

@@ -1,4 +1,4 @@
-/** Look-ups, commits and listings of a metadata instance, over the network. */
+/** Benchmarks metadata lookups, commits and listings over the network. */
 @NullMarked
 package io.cyxcloud.perf.metadata;
 

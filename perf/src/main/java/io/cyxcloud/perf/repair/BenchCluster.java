@@ -1,5 +1,7 @@
 package io.cyxcloud.perf.repair;
 
+import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.cli.dev.DevCluster;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.log.EventTail;
@@ -9,19 +11,20 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.infra.CyxCloud;
-import io.cyxcloud.infra.broker.BrokerLink;
-import io.cyxcloud.infra.config.ConfigLoader;
-import io.cyxcloud.infra.config.CyxConfig;
-import io.cyxcloud.infra.dev.DevCluster;
-import io.cyxcloud.infra.roles.ProcessContext;
-import io.cyxcloud.infra.s3client.Credentials;
-import io.cyxcloud.infra.status.ClusterStatusReader;
-import io.cyxcloud.infra.status.core.RedundancySummary;
-import io.cyxcloud.infra.wiring.PlacedChunkDirectory;
-import io.cyxcloud.ingest.ChunkDirectory;
+import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.perf.s3.StoredObjects;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.status.ClusterStatusReader;
+import io.cyxcloud.server.status.core.RedundancySummary;
+import io.cyxcloud.server.wiring.PlacedChunkDirectory;
 import io.cyxcloud.shardstore.client.ShardClient;
+import io.cyxcloud.tools.s3client.Credentials;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -34,10 +37,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A complete cluster for benchmarks, with every role except the broker in this process. Not thread-safe.
+ * A complete cluster for benchmarks, with every role except the broker in this process. Not
+ * thread-safe.
  */
 final class BenchCluster implements AutoCloseable {
     private static final String ORIGIN = "bench";
@@ -58,9 +61,7 @@ final class BenchCluster implements AutoCloseable {
         this.statusReader = ClusterStatusReader.open(config, COUNT_TIMEOUT);
     }
 
-    /**
- * Starts the cluster in an empty directory and returns once it accepts writes.
- */
+    /** Starts the cluster in an empty directory and returns once it accepts writes. */
     static BenchCluster start(Path directory, Map<String, String> settings, Consumer<String> report)
             throws Exception {
         ConfigLoader loader = new ConfigLoader();
@@ -101,16 +102,12 @@ final class BenchCluster implements AutoCloseable {
         return new PlacedChunkDirectory(context.cluster(), context.metadata(config));
     }
 
-    /**
- * Creates a shard client, which the caller must close.
- */
+    /** Creates a shard client, which the caller must close. */
     ShardClient shardClient() throws IOException {
         return context.shardClient(config);
     }
 
-    /**
- * Creates a client of the cluster's gateway.
- */
+    /** Creates a client of the cluster's gateway. */
     StoredObjects objects(int sizeBytes) {
         return new StoredObjects(
                 URI.create("http://127.0.0.1:" + cluster.ports().gateway()),
@@ -118,9 +115,7 @@ final class BenchCluster implements AutoCloseable {
                 sizeBytes);
     }
 
-    /**
- * Returns the locations of all chunks ever placed.
- */
+    /** Returns the locations of all chunks ever placed. */
     List<ChunkLocation> chunks() {
         Set<ChunkId> placed = new LinkedHashSet<>();
         EventTail<?> tail = new EventTail<>(kafka(), Topics.PLACEMENTS, EventTail.From.BEGINNING);
@@ -139,9 +134,7 @@ final class BenchCluster implements AutoCloseable {
         return found;
     }
 
-    /**
- * Waits until the cluster has marked the node as failed.
- */
+    /** Waits until the cluster has marked the node as failed. */
     void awaitFailed(String node) throws InterruptedException {
         await(() -> hasFailed(new NodeId(node)));
     }
@@ -154,9 +147,7 @@ final class BenchCluster implements AutoCloseable {
         await(() -> map().healthyCount() == count);
     }
 
-    /**
- * Waits until exactly this many chunks are degraded.
- */
+    /** Waits until exactly this many chunks are degraded. */
     void awaitDegraded(long count) throws InterruptedException {
         AtomicReference<@Nullable RedundancySummary> last = new AtomicReference<>();
         try {
@@ -173,9 +164,7 @@ final class BenchCluster implements AutoCloseable {
         }
     }
 
-    /**
- * Runs {@code cyxcloud rebalance} with {@code pause} or {@code resume}.
- */
+    /** Runs {@code cyxcloud rebalance} with {@code pause} or {@code resume}. */
     void rebalance(String subcommand) {
         int exit =
                 CyxCloud.commandLine()
@@ -185,7 +174,8 @@ final class BenchCluster implements AutoCloseable {
                                 "--bootstrap",
                                 config.kafka().bootstrapServers());
         if (exit != 0) {
-            throw new IllegalStateException("rebalance " + subcommand + " exited with code " + exit);
+            throw new IllegalStateException(
+                    "rebalance " + subcommand + " exited with code " + exit);
         }
     }
 

@@ -4,11 +4,17 @@ import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.RecordRates;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.perf.measure.ByteSize;
 import io.cyxcloud.perf.measure.ProcessTable;
 import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.perf.s3.StoredObjects;
+import io.cyxcloud.server.process.DirectoryTree;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,19 +26,17 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
- * Implements {@code cyxcloud bench nodes}, which measures the idle cost of many nodes and the recovery from a datacenter loss.
+ * Implements {@code cyxcloud bench nodes}, which measures the idle cost of many nodes and the
+ * recovery from a datacenter loss.
  */
 @Command(
         name = "nodes",
         mixinStandardHelpOptions = true,
         description = {
-            "Run many storage nodes on this machine, each with its own store, port and certificate.",
+            "Run many storage nodes on this machine, each with its own store, port and"
+                + " certificate.",
             "Measure their idle resource usage, then the recovery from losing a datacenter."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -108,9 +112,7 @@ public final class BenchNodesCommand implements Callable<Integer> {
         }
     }
 
-    /**
- * Measures CPU time and memory while the cluster receives no requests.
- */
+    /** Measures CPU time and memory while the cluster receives no requests. */
     private void measureIdle(BenchCluster cluster) throws InterruptedException {
         List<Long> self = List.of(ProcessHandle.current().pid());
         double cpu = ProcessTable.read().cpuSecondsOf(self);
@@ -119,7 +121,8 @@ public final class BenchNodesCommand implements Callable<Integer> {
         long residentBytes = ProcessTable.read().residentBytesOf(self);
         out().printf(
                         Locale.ROOT,
-                        "idle, including the broker and all other roles: %.1f ms of CPU time per second and %.1f MB of memory per node%n",
+                        "idle, including the broker and all other roles: %.1f ms of CPU time per"
+                            + " second and %.1f MB of memory per node%n",
                         used * 1e3 / seconds / nodes,
                         residentBytes / 1e6 / nodes);
         printRates(cluster, Duration.ofSeconds(seconds));
@@ -140,7 +143,9 @@ public final class BenchNodesCommand implements Callable<Integer> {
     private void failDatacenter(BenchCluster cluster, StoredObjects objects, long count)
             throws Exception {
         List<String> lost =
-                cluster.roles().nodeNames().stream().filter(node -> node.startsWith(LOST_DATACENTER_PREFIX)).toList();
+                cluster.roles().nodeNames().stream()
+                        .filter(node -> node.startsWith(LOST_DATACENTER_PREFIX))
+                        .toList();
         long startNs = System.nanoTime();
         try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Callable<Void>> stops =

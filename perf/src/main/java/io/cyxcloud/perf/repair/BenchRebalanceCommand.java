@@ -5,11 +5,17 @@ import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.perf.measure.ByteSize;
 import io.cyxcloud.perf.measure.OpenLoopLoad;
 import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.perf.s3.StoredObjects;
+import io.cyxcloud.server.process.DirectoryTree;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,19 +24,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
- * Implements {@code cyxcloud bench rebalance}, which measures the effect of rebalancing on clients and its use of the budget.
+ * Implements {@code cyxcloud bench rebalance}, which measures the effect of rebalancing on clients
+ * and its use of the budget.
  */
 @Command(
         name = "rebalance",
         mixinStandardHelpOptions = true,
         description = {
-            "Add two empty nodes to a cluster on this machine. Measure GET latency with and without",
+            "Add two empty nodes to a cluster on this machine. Measure GET latency with and"
+                + " without",
             "rebalancing, and how much of the rebalance budget the moves use."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -53,7 +57,8 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
             defaultValue = "10000000000",
             paramLabel = "SIZE",
             converter = SizeConverter.class,
-            description = "Bytes that a node may send and receive per hour. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Bytes that a node may send and receive per hour. Default: ${DEFAULT-VALUE}.")
     ByteSize budget;
 
     @Option(
@@ -70,9 +75,7 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
             description = "Duration of each phase. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
-    /**
- * The GET results and time range of one phase.
- */
+    /** The GET results and time range of one phase. */
     private record Phase(OpenLoopLoad.Result gets, long sinceMs, long untilMs) {}
 
     @Override
@@ -84,7 +87,8 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
                         "dev.nodes",
                         String.valueOf(NODES),
                         "dev.nodeCapacity",
-                        String.valueOf(data.bytes() / 4), // Each node holds about a tenth of the data.
+                        String.valueOf(
+                                data.bytes() / 4), // Each node holds about a tenth of the data.
                         "repair.rebalanceBytesPerHour",
                         String.valueOf(budget.bytes()));
         try (BenchCluster cluster = BenchCluster.start(directory, settings, err::println);
@@ -141,9 +145,7 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
         return new Phase(result, sinceMs, System.currentTimeMillis());
     }
 
-    /**
- * Returns the mean bytes per second that each of the nodes received.
- */
+    /** Returns the mean bytes per second that each of the nodes received. */
     private static double receiveRate(BenchCluster cluster, List<String> nodes, Phase phase) {
         Map<ChunkId, Integer> sizes = new HashMap<>();
         cluster.chunks().forEach(chunk -> sizes.put(chunk.chunk(), chunk.shardSizeBytes()));
@@ -172,7 +174,8 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
                 .getOut()
                 .printf(
                         Locale.ROOT,
-                        "%-8s %5.0f GETs/s, p50 %.1f ms, p99 %.1f ms, %d failed; a joining node receives %.2f MB/s%n",
+                        "%-8s %5.0f GETs/s, p50 %.1f ms, p99 %.1f ms, %d failed; a joining node"
+                            + " receives %.2f MB/s%n",
                         phase,
                         result.perSecond(),
                         result.p50Ns() / 1e6,

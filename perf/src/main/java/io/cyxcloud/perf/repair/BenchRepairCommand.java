@@ -9,10 +9,16 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StorageClass;
-import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.perf.measure.ByteSize;
 import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.perf.s3.StoredObjects;
+import io.cyxcloud.server.process.DirectoryTree;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,19 +29,17 @@ import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
- * Implements {@code cyxcloud bench repair}, which compares automatic repair of a lost node with the machine's raw rebuild rate.
+ * Implements {@code cyxcloud bench repair}, which compares automatic repair of a lost node with the
+ * machine's raw rebuild rate.
  */
 @Command(
         name = "repair",
         mixinStandardHelpOptions = true,
         description = {
-            "Measure how fast a cluster on this machine automatically repairs a lost node, compared",
+            "Measure how fast a cluster on this machine automatically repairs a lost node,"
+                + " compared",
             "with only reading, decoding and writing the same shards."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -43,9 +47,7 @@ public final class BenchRepairCommand implements Callable<Integer> {
     private static final int OBJECT_BYTES = 16 << 20;
     private static final String REPAIR = "repair";
 
-    /**
- * One shard may temporarily occupy two nodes while another still needs a target.
- */
+    /** One shard may temporarily occupy two nodes while another still needs a target. */
     private static final int SPARE_NODES = 1;
 
     @Spec CommandSpec spec;
@@ -62,14 +64,18 @@ public final class BenchRepairCommand implements Callable<Integer> {
             names = "--rounds",
             defaultValue = "3",
             paramLabel = "N",
-            description = "Number of rounds. Each loses two nodes, and the first is a warm-up. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Number of rounds. Each loses two nodes, and the first is a warm-up. Default:"
+                        + " ${DEFAULT-VALUE}.")
     int rounds;
 
     @Option(
             names = "--concurrency",
             defaultValue = "8",
             paramLabel = "N",
-            description = "Chunks rebuilt concurrently in the direct baseline. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Chunks rebuilt concurrently in the direct baseline. Default:"
+                        + " ${DEFAULT-VALUE}.")
     int concurrency;
 
     @Override
@@ -96,9 +102,7 @@ public final class BenchRepairCommand implements Callable<Integer> {
         }
     }
 
-    /**
- * Orders the nodes so that the last node of each datacenter comes first.
- */
+    /** Orders the nodes so that the last node of each datacenter comes first. */
     private static List<String> failureOrder(List<String> nodes) {
         return nodes.stream()
                 .sorted(Comparator.comparing((String node) -> node.split("-n", 2)[1]).reversed())
@@ -106,9 +110,11 @@ public final class BenchRepairCommand implements Callable<Integer> {
     }
 
     /**
- * Times automatic repair from the first command to the last outcome, which excludes failure detection.
- */
-    private static RebuildRate measureAutomaticRepair(BenchCluster cluster, String victim) throws Exception {
+     * Times automatic repair from the first command to the last outcome, which excludes failure
+     * detection.
+     */
+    private static RebuildRate measureAutomaticRepair(BenchCluster cluster, String victim)
+            throws Exception {
         Map<ChunkId, Integer> sizes = new HashMap<>();
         cluster.chunks().forEach(chunk -> sizes.put(chunk.chunk(), chunk.shardSizeBytes()));
         long sinceMs = System.currentTimeMillis();
@@ -160,8 +166,9 @@ public final class BenchRepairCommand implements Callable<Integer> {
     }
 
     /**
- * Counts the chunks with a shard that only this node holds. Copies on failed nodes are still listed and must be ignored.
- */
+     * Counts the chunks with a shard that only this node holds. Copies on failed nodes are still
+     * listed and must be ignored.
+     */
     private static long soleCopyCount(BenchCluster cluster, String node) {
         NodeId id = new NodeId(node);
         return cluster.chunks().stream()
@@ -185,7 +192,8 @@ public final class BenchRepairCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
                 Locale.ROOT,
-                "round %d: automatic repair %d shards, %.1f MB/s; direct rebuild %d shards, %.1f MB/s; %.0f %%%n",
+                "round %d: automatic repair %d shards, %.1f MB/s; direct rebuild %d shards, %.1f"
+                    + " MB/s; %.0f %%%n",
                 round,
                 automatic.shards(),
                 automatic.megabytesPerSecond(),

@@ -6,12 +6,13 @@ import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.ingest.DataPath;
-import io.cyxcloud.ingest.ShardRebuilder;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome;
+import io.cyxcloud.ingest.api.ShardRebuilder;
+import io.cyxcloud.ingest.api.ShardRebuilder.Outcome;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.repair.RepairConfig;
 import io.cyxcloud.shardstore.client.ShardClient;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +25,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * The baseline for repair throughput. It reads, decodes and writes shards like a repair agent, but with precomputed targets and no decisions, queries or log appends in between.
+ * The baseline for repair throughput. It reads, decodes and writes shards like a repair agent, but
+ * with precomputed targets and no decisions, queries or log appends in between.
  */
 final class DirectRebuild {
     private final BenchCluster cluster;
@@ -35,9 +37,7 @@ final class DirectRebuild {
         this.concurrency = concurrency;
     }
 
-    /**
- * Rebuilds the chunks' missing shards and returns the rate.
- */
+    /** Rebuilds the chunks' missing shards and returns the rate. */
     RebuildRate run(List<ChunkLocation> degraded) throws Exception {
         List<Callable<Long>> work = new ArrayList<>();
         try (EventLog log = new EventLog(cluster.kafka(), "bench", EventLog.Limits.BACKGROUND);
@@ -77,14 +77,13 @@ final class DirectRebuild {
         return targets.size();
     }
 
-    /**
- * Picks arbitrary target nodes that hold no shard of the chunk.
- */
+    /** Picks arbitrary target nodes that hold no shard of the chunk. */
     private Map<Integer, NodeInfo> targets(ChunkLocation chunk) {
         List<NodeId> occupied = chunk.shards().stream().map(ShardLocation::node).toList();
         List<NodeInfo> free =
                 cluster.map().nodes().stream()
-                        .filter(node -> node.health().acceptsShards() && !occupied.contains(node.id()))
+                        .filter(node ->
+                                node.health().acceptsShards() && !occupied.contains(node.id()))
                         .toList();
         Map<Integer, NodeInfo> targets = new HashMap<>();
         int first = Math.floorMod(chunk.chunk().hashCode(), free.size());

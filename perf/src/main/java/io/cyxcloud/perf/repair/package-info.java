@@ -1,4 +1,4 @@
-/** Measures what a cluster does by itself: repair and rebalancing. */
+/** Benchmarks repair, rebalancing and failure detection. */
 @NullMarked
 package io.cyxcloud.perf.repair;
 

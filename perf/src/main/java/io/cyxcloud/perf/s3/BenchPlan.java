@@ -5,6 +5,7 @@ import java.util.regex.Pattern;
 
 /**
  * The parameters of an S3 benchmark run.
+ *
  * @param endpoint an http or https URL; requests use path style
  * @param bucket created if absent, in which case it is also deleted at the end
  * @param keyPrefix a prefix unique to this run, so that concurrent runs do not collide
@@ -57,8 +58,8 @@ public record BenchPlan(
     }
 
     /**
- * Returns enough objects to exercise a server's caches, aiming for at most half a GiB in total.
- */
+     * Returns enough objects to exercise a server's caches, aiming for at most half a GiB in total.
+     */
     static int objectCountFor(long sizeBytes, int concurrency) {
         long count = Math.min(PREPARED_COUNT_MAX, PREPARED_BYTES / Math.max(1, sizeBytes));
         return (int) Math.max(concurrency, count);

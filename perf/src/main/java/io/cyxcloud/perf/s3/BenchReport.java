@@ -1,11 +1,13 @@
 package io.cyxcloud.perf.s3;
 
 import io.cyxcloud.perf.measure.LatencyHistogram;
+
 import java.util.OptionalDouble;
 import java.util.SortedMap;
 
 /**
  * The results of an S3 benchmark run.
+ *
  * @param plan the run's parameters
  * @param seconds the measured duration, which is shorter than planned if the run was stopped
  * @param tally the latencies and errors
@@ -35,16 +37,12 @@ record BenchReport(
         return seconds <= 0 ? 0 : operations.count() / seconds;
     }
 
-    /**
- * Returns the throughput in 10^6 bytes per second.
- */
+    /** Returns the throughput in 10^6 bytes per second. */
     double megabytesPerSecond(LatencyHistogram operations) {
         return operationsPerSecond(operations) * plan.sizeBytes() / 1e6;
     }
 
-    /**
- * Returns the CPU seconds per GiB transferred, or empty if nothing was transferred.
- */
+    /** Returns the CPU seconds per GiB transferred, or empty if nothing was transferred. */
     OptionalDouble perGib(OptionalDouble cpuSeconds) {
         double gib = all().count() * (double) plan.sizeBytes() / GIB;
         return cpuSeconds.isPresent() && gib > 0
@@ -52,9 +50,7 @@ record BenchReport(
                 : OptionalDouble.empty();
     }
 
-    /**
- * Returns the CPU seconds per 1,000 operations, or empty if there were none.
- */
+    /** Returns the CPU seconds per 1,000 operations, or empty if there were none. */
     OptionalDouble perThousand(OptionalDouble cpuSeconds) {
         long count = all().count();
         return cpuSeconds.isPresent() && count > 0

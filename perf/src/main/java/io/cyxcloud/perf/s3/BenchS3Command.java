@@ -1,10 +1,21 @@
 package io.cyxcloud.perf.s3;
 
-import io.cyxcloud.infra.s3client.CredentialSource;
-import io.cyxcloud.infra.s3client.Credentials;
 import io.cyxcloud.perf.measure.ByteSize;
 import io.cyxcloud.perf.measure.ServerCpu;
 import io.cyxcloud.perf.measure.SizeConverter;
+import io.cyxcloud.tools.s3client.CredentialSource;
+import io.cyxcloud.tools.s3client.Credentials;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
 import java.io.Console;
 import java.io.IOException;
 import java.net.URI;
@@ -17,18 +28,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
 
-/**
- * Implements {@code cyxcloud bench s3}, which loads any S3 endpoint and prints a report.
- */
+/** Implements {@code cyxcloud bench s3}, which loads any S3 endpoint and prints a report. */
 @Command(
         name = "s3",
         mixinStandardHelpOptions = true,
@@ -36,9 +37,7 @@ import picocli.CommandLine.TypeConversionException;
         footer = "Exit code: 0 on success, 1 if a request failed, 2 for invalid options.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchS3Command implements Callable<Integer> {
-    /**
- * The time allowed for the report and the cleanup after Ctrl-C.
- */
+    /** The time allowed for the report and the cleanup after Ctrl-C. */
     private static final long STOP_SECONDS_MAX = 30;
 
     private static final boolean ON_TERMINAL =
@@ -56,13 +55,16 @@ public final class BenchS3Command implements Callable<Integer> {
     @Option(
             names = "--access-key",
             paramLabel = "KEY",
-            description = "Access key. Default: AWS_ACCESS_KEY_ID, or the development cluster's key.")
+            description =
+                    "Access key. Default: AWS_ACCESS_KEY_ID, or the development cluster's key.")
     @Nullable String accessKey;
 
     @Option(
             names = "--secret-key",
             paramLabel = "SECRET",
-            description = "Secret key. Default: AWS_SECRET_ACCESS_KEY, or the development cluster's secret.")
+            description =
+                    "Secret key. Default: AWS_SECRET_ACCESS_KEY, or the development cluster's"
+                        + " secret.")
     @Nullable String secretKey;
 
     @Option(
@@ -70,7 +72,8 @@ public final class BenchS3Command implements Callable<Integer> {
             defaultValue = "data",
             paramLabel = "DIR",
             description =
-                    "Data directory of the development cluster whose credentials to use. Default: ${DEFAULT-VALUE}.")
+                    "Data directory of the development cluster whose credentials to use. Default:"
+                        + " ${DEFAULT-VALUE}.")
     Path data;
 
     @Option(
@@ -127,7 +130,9 @@ public final class BenchS3Command implements Callable<Integer> {
     @Option(
             names = "--objects",
             paramLabel = "N",
-            description = "Number of objects for GETs to read. Default: half a GiB of objects, at most 2,000.")
+            description =
+                    "Number of objects for GETs to read. Default: half a GiB of objects, at most"
+                        + " 2,000.")
     @Nullable Integer objectCount;
 
     @Option(names = "--signed-payload", description = "Hash every body for its signature.")
@@ -143,7 +148,8 @@ public final class BenchS3Command implements Callable<Integer> {
             names = "--request-timeout-seconds",
             defaultValue = "60",
             paramLabel = "N",
-            description = "Time after which a request counts as an error. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Time after which a request counts as an error. Default: ${DEFAULT-VALUE}.")
     int requestTimeoutSeconds;
 
     @Option(
@@ -151,7 +157,8 @@ public final class BenchS3Command implements Callable<Integer> {
             paramLabel = "PID",
             arity = "1..*",
             description =
-                    "Server processes whose CPU time to measure, including their children. Default: the local process that listens at the endpoint.")
+                    "Server processes whose CPU time to measure, including their children. Default:"
+                        + " the local process that listens at the endpoint.")
     List<Long> serverPids = new ArrayList<>();
 
     @Option(names = "--keep", description = "Keep the bucket and objects after the run.")
@@ -182,7 +189,8 @@ public final class BenchS3Command implements Callable<Integer> {
                                 accessKey, secretKey, System.getenv(), data.resolve("credentials"))
                         .orElseThrow(() ->
                                 usageError(
-                                        "no credentials: pass --access-key and --secret-key, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"));
+                                        "no credentials: pass --access-key and --secret-key, or set"
+                                            + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"));
         S3Bench bench;
         try {
             bench =
@@ -249,9 +257,7 @@ public final class BenchS3Command implements Callable<Integer> {
                 seed);
     }
 
-    /**
- * Overwrites the progress line on a terminal. Otherwise prints only cleanup failures.
- */
+    /** Overwrites the progress line on a terminal. Otherwise prints only cleanup failures. */
     private void showProgress(String line) {
         if (ON_TERMINAL) {
             System.err.printf("\r%-78s", line);

@@ -13,19 +13,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * Workers that run numbered operations, each on its own session, until all are done or {@link #stop} is called. An operation is recorded only if it ends while {@link #measure} is on. Errors are always recorded.
+ * Workers that run numbered operations, each on its own session, until all are done or {@link
+ * #stop} is called. An operation is recorded only if it ends while {@link #measure} is on. Errors
+ * are always recorded.
  */
 final class BenchWorkerPool {
-    /**
- * One operation, which returns true if it was a GET.
- */
+    /** One operation, which returns true if it was a GET. */
     interface Operation {
         boolean run(S3Session session, long number) throws IOException;
     }
 
-    /**
- * The delay after an error, which keeps workers from spinning on a server that is down.
- */
+    /** The delay after an error, which keeps workers from spinning on a server that is down. */
     private static final long ERROR_BACKOFF_NS = 50_000_000;
 
     private static final long IDLE = Long.MIN_VALUE;
@@ -40,7 +38,8 @@ final class BenchWorkerPool {
     private volatile boolean measuring;
     private volatile boolean stopped;
 
-    BenchWorkerPool(int size, Supplier<S3Session> sessions, long operationCountMax, Operation operation) {
+    BenchWorkerPool(
+            int size, Supplier<S3Session> sessions, long operationCountMax, Operation operation) {
         this.operation = operation;
         this.operationCountMax = operationCountMax;
         this.ended = new CountDownLatch(size);
@@ -59,16 +58,12 @@ final class BenchWorkerPool {
         measuring = on;
     }
 
-    /**
- * Stops starting new operations.
- */
+    /** Stops starting new operations. */
     void stop() {
         stopped = true;
     }
 
-    /**
- * Waits for all workers to exit, and returns false on timeout.
- */
+    /** Waits for all workers to exit, and returns false on timeout. */
     boolean await(long timeoutMs) throws InterruptedException {
         return ended.await(timeoutMs, TimeUnit.MILLISECONDS);
     }
@@ -78,17 +73,13 @@ final class BenchWorkerPool {
         workers.forEach(worker -> worker.cancelOlderThan(limitNs));
     }
 
-    /**
- * Stops the workers and fails their in-flight requests.
- */
+    /** Stops the workers and fails their in-flight requests. */
     void abort() {
         stopped = true;
         workers.forEach(Worker::abort);
     }
 
-    /**
- * Returns the number of operations started so far.
- */
+    /** Returns the number of operations started so far. */
     long startedCount() {
         return Math.min(next.get(), operationCountMax);
     }
@@ -101,9 +92,7 @@ final class BenchWorkerPool {
         return failed.sum();
     }
 
-    /**
- * Returns the combined counts of all workers. Call it after they have exited.
- */
+    /** Returns the combined counts of all workers. Call it after they have exited. */
     OperationStats tally() {
         OperationStats sum = new OperationStats();
         workers.forEach(worker -> sum.add(worker.tally));

@@ -4,7 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Verifies a response body as it arrives. It checks the length and the first bytes and, with {@code full}, the CRC32C of the entire body. One per response; not thread-safe.
+ * Verifies a response body as it arrives. It checks the length and the first bytes and, with {@code
+ * full}, the CRC32C of the entire body. One per response; not thread-safe.
  */
 final class BodyCheck implements BodySink {
     private final Payload payload;
@@ -34,9 +35,7 @@ final class BodyCheck implements BodySink {
         }
     }
 
-    /**
- * Returns whether the body is complete and matches the stored object.
- */
+    /** Returns whether the body is complete and matches the stored object. */
     boolean passes() {
         return receivedBytes == payload.sizeBytes()
                 && !prefixDiffers

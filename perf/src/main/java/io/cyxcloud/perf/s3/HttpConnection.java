@@ -2,6 +2,8 @@ package io.cyxcloud.perf.s3;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -19,15 +21,18 @@ import java.nio.channels.WritableByteChannel;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A low-overhead HTTP/1.1 connection with one request at a time. A blocking channel on a platform thread reads and writes direct buffers without copying, and no poller thread competes for cores with the server under test.
- * 
- * <p>One thread uses the connection. Any thread may {@link #close} it, which fails the call in progress. Requests have no timeout; the owner closes the connection when one takes too long.
+ * A low-overhead HTTP/1.1 connection with one request at a time. A blocking channel on a platform
+ * thread reads and writes direct buffers without copying, and no poller thread competes for cores
+ * with the server under test.
+ *
+ * <p>One thread uses the connection. Any thread may {@link #close} it, which fails the call in
+ * progress. Requests have no timeout; the owner closes the connection when one takes too long.
  */
 final class HttpConnection implements Closeable {
     private static final int RECEIVE_BUFFER_BYTES = 256 << 10;
@@ -38,9 +43,7 @@ final class HttpConnection implements Closeable {
     private final ReadableByteChannel input;
     private final WritableByteChannel output;
 
-    /**
- * Unconsumed input lies between position and limit.
- */
+    /** Unconsumed input lies between position and limit. */
     private final ByteBuffer received = ByteBuffer.allocateDirect(RECEIVE_BUFFER_BYTES).limit(0);
 
     private boolean reusable = true;
@@ -94,19 +97,18 @@ final class HttpConnection implements Closeable {
         }
     }
 
-    /**
- * Returns false once the server or an error has ended the connection.
- */
+    /** Returns false once the server or an error has ended the connection. */
     boolean isReusable() {
         return reusable;
     }
 
     /**
- * Sends a request and reads the entire response.
- * @param head the request line and headers, ending with the empty line
- * @param body the parts of the body, in order
- * @param sink receives the response body
- */
+     * Sends a request and reads the entire response.
+     *
+     * @param head the request line and headers, ending with the empty line
+     * @param body the parts of the body, in order
+     * @param sink receives the response body
+     */
     HttpResponse exchange(String head, ByteBuffer[] body, BodySink sink) throws IOException {
         reusable = false;
         IOException sendFailure = send(head, body);
@@ -124,8 +126,9 @@ final class HttpConnection implements Closeable {
     }
 
     /**
- * Sends the request and returns any write failure instead of throwing it. A server may reject a request and close before reading the body, and its response is then more informative.
- */
+     * Sends the request and returns any write failure instead of throwing it. A server may reject a
+     * request and close before reading the body, and its response is then more informative.
+     */
     private @Nullable IOException send(String head, ByteBuffer[] body) {
         ByteBuffer[] parts = new ByteBuffer[body.length + 1];
         parts[0] = ByteBuffer.wrap(head.getBytes(ISO_8859_1));
@@ -251,7 +254,8 @@ final class HttpConnection implements Closeable {
 
     private void requireData() throws IOException {
         if (!received.hasRemaining() && !fill()) {
-            throw new EOFException("the server closed the connection before the response was complete");
+            throw new EOFException(
+                    "the server closed the connection before the response was complete");
         }
     }
 

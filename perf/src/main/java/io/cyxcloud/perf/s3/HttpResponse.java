@@ -5,6 +5,7 @@ import java.util.Optional;
 
 /**
  * The status and headers of a response.
+ *
  * @param status the HTTP status code
  * @param headers keyed by lower-case name; the last value of a repeated header wins
  */

@@ -1,17 +1,13 @@
 package io.cyxcloud.perf.s3;
 
-/**
- * The operations that an S3 benchmark runs.
- */
+/** The operations that an S3 benchmark runs. */
 public enum OperationMix {
     PUT,
     GET,
     /** Seven GETs to three PUTs, evenly interleaved. */
     MIXED;
 
-    /**
- * Returns whether the operation with this number is a GET.
- */
+    /** Returns whether the operation with this number is a GET. */
     boolean isGet(long operation) {
         return switch (this) {
             case PUT -> false;

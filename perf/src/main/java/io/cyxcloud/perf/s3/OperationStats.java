@@ -1,16 +1,16 @@
 package io.cyxcloud.perf.s3;
 
 import io.cyxcloud.perf.measure.LatencyHistogram;
+
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * One worker's latencies and error counts. Only that worker writes them; read them after it has exited.
+ * One worker's latencies and error counts. Only that worker writes them; read them after it has
+ * exited.
  */
 final class OperationStats {
-    /**
- * Bounds memory if a server returns arbitrary error codes.
- */
+    /** Bounds memory if a server returns arbitrary error codes. */
     private static final int ERROR_KINDS_MAX = 32;
 
     private final LatencyHistogram puts = new LatencyHistogram();

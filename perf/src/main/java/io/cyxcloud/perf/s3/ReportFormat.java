@@ -2,17 +2,17 @@ package io.cyxcloud.perf.s3;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.cyxcloud.perf.measure.ByteSize;
 import io.cyxcloud.perf.measure.LatencyHistogram;
+
 import java.util.Formatter;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/**
- * Formats a benchmark report as text or as one line of JSON.
- */
+/** Formats a benchmark report as text or as one line of JSON. */
 final class ReportFormat {
     private static final double NS_PER_MS = 1e6;
 
@@ -108,9 +108,7 @@ final class ReportFormat {
         return fields;
     }
 
-    /**
- * Returns an empty map if the CPU time is unknown.
- */
+    /** Returns an empty map if the CPU time is unknown. */
     private static Map<String, Object> cpuFields(BenchReport report, OptionalDouble cpuSeconds) {
         Map<String, Object> fields = new LinkedHashMap<>();
         cpuSeconds.ifPresent(seconds -> fields.put("seconds", seconds));

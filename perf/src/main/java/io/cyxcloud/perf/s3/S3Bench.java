@@ -1,9 +1,11 @@
 package io.cyxcloud.perf.s3;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.cyxcloud.infra.s3client.Credentials;
-import io.cyxcloud.infra.s3client.RequestSigner;
+
 import io.cyxcloud.perf.measure.ServerCpu;
+import io.cyxcloud.tools.s3client.Credentials;
+import io.cyxcloud.tools.s3client.RequestSigner;
+
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -16,7 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One S3 benchmark run. It creates the bucket and the objects to read, runs the warm-up and the measurement, and deletes everything that it created. Every phase has a timeout, so the run ends even if the server hangs. Call {@link #run} once; {@link #stop} may be called from any thread.
+ * One S3 benchmark run. It creates the bucket and the objects to read, runs the warm-up and the
+ * measurement, and deletes everything that it created. Every phase has a timeout, so the run ends
+ * even if the server hangs. Call {@link #run} once; {@link #stop} may be called from any thread.
  */
 final class S3Bench {
     private static final long TICK_MS = 1_000;
@@ -27,14 +31,10 @@ final class S3Bench {
     private static final int DELETE_BATCH_COUNT = 1_000;
     private static final int DELETE_CONCURRENCY = 4;
 
-    /**
- * An index offset that makes PUT bodies differ from the objects that GETs read.
- */
+    /** An index offset that makes PUT bodies differ from the objects that GETs read. */
     private static final long PUT_INDEX_BASE = 1L << 40;
 
-    /**
- * Keys are reused after this many PUTs, which bounds the cleanup.
- */
+    /** Keys are reused after this many PUTs, which bounds the cleanup. */
     private static final long PUT_KEY_COUNT_MAX = 10_000_000;
 
     private final BenchPlan plan;
@@ -46,9 +46,10 @@ final class S3Bench {
     private final CountDownLatch stopRequested = new CountDownLatch(1);
 
     /**
- * Creates a run.
- * @param progress receives one line per second
- */
+     * Creates a run.
+     *
+     * @param progress receives one line per second
+     */
     S3Bench(
             BenchPlan plan,
             Credentials credentials,
@@ -64,24 +65,25 @@ final class S3Bench {
         this.payload = new Payload(plan.sizeBytes(), plan.seed());
     }
 
-    /**
- * Ends the run early. {@link #run} then returns the results so far.
- */
+    /** Ends the run early. {@link #run} then returns the results so far. */
     void stop() {
         stopRequested.countDown();
     }
 
     /**
- * Runs all phases.
- * @throws IOException if the bucket or the objects to read cannot be created
- */
+     * Runs all phases.
+     *
+     * @throws IOException if the bucket or the objects to read cannot be created
+     */
     BenchReport run() throws IOException, InterruptedException {
         boolean createdBucket;
         try (S3Session session = session()) {
             createdBucket = session.createBucket();
         }
         long preparedCount = 0;
-        BenchWorkerPool load = new BenchWorkerPool(plan.concurrency(), this::session, Long.MAX_VALUE, this::operate);
+        BenchWorkerPool load =
+                new BenchWorkerPool(
+                        plan.concurrency(), this::session, Long.MAX_VALUE, this::operate);
         try {
             if (plan.mix().reads()) {
                 preparedCount = plan.objectCount();
@@ -96,7 +98,9 @@ final class S3Bench {
     }
 
     private void prepare() throws IOException, InterruptedException {
-        BenchWorkerPool workers = new BenchWorkerPool(plan.concurrency(), this::session, plan.objectCount(), this::store);
+        BenchWorkerPool workers =
+                new BenchWorkerPool(
+                        plan.concurrency(), this::session, plan.objectCount(), this::store);
         workers.start();
         long limitNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PREPARE_MS_MAX);
         while (!workers.await(TICK_MS)
@@ -107,7 +111,8 @@ final class S3Bench {
         }
         finish(workers);
         if (stopRequested.getCount() > 0 && workers.doneCount() < plan.objectCount()) {
-            throw new IOException("could not store the objects to read: " + workers.tally().errors());
+            throw new IOException(
+                    "could not store the objects to read: " + workers.tally().errors());
         }
     }
 
@@ -138,10 +143,9 @@ final class S3Bench {
                 complete);
     }
 
-    /**
- * Lets the workers run for the given time, and reports progress every second.
- */
-    private void runPhase(BenchWorkerPool workers, String phase, int seconds) throws InterruptedException {
+    /** Lets the workers run for the given time, and reports progress every second. */
+    private void runPhase(BenchWorkerPool workers, String phase, int seconds)
+            throws InterruptedException {
         long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         long before = workers.doneCount();
         for (long remainingNs = endNs - System.nanoTime();
@@ -172,9 +176,7 @@ final class S3Bench {
                         workers.failedCount()));
     }
 
-    /**
- * Waits a bounded time for in-flight requests, then aborts them so that all sessions close.
- */
+    /** Waits a bounded time for in-flight requests, then aborts them so that all sessions close. */
     private static void finish(BenchWorkerPool workers) throws InterruptedException {
         workers.stop();
         if (!workers.await(DRAIN_MS_MAX)) {

@@ -2,7 +2,10 @@ package io.cyxcloud.perf.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cyxcloud.infra.s3client.RequestSigner;
+import io.cyxcloud.tools.s3client.RequestSigner;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;
@@ -15,10 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a benchmark's path-style S3 requests over one lazily opened connection. One thread uses the session; any thread may {@link #abort} it. The benchmark generates its own keys, so they need no percent-encoding.
+ * Sends a benchmark's path-style S3 requests over one lazily opened connection. One thread uses the
+ * session; any thread may {@link #abort} it. The benchmark generates its own keys, so they need no
+ * percent-encoding.
  */
 final class S3Session implements Closeable {
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
@@ -39,9 +43,7 @@ final class S3Session implements Closeable {
         this.clock = clock;
     }
 
-    /**
- * Creates the bucket, and returns false if it already exists.
- */
+    /** Creates the bucket, and returns false if it already exists. */
     boolean createBucket() throws IOException {
         try {
             request(
@@ -80,9 +82,7 @@ final class S3Session implements Closeable {
         request("PUT", bucketPath + "/" + key, "", new TreeMap<>(), body, payloadHash);
     }
 
-    /**
- * Reads an object and verifies it with the check.
- */
+    /** Reads an object and verifies it with the check. */
     void get(String key, BodyCheck check) throws IOException {
         String path = bucketPath + "/" + key;
         exchange("GET", path, "", new TreeMap<>(), NO_BODY, RequestSigner.UNSIGNED_PAYLOAD, check);
@@ -91,9 +91,7 @@ final class S3Session implements Closeable {
         }
     }
 
-    /**
- * Deletes up to 1,000 objects in one request. Missing objects count as deleted.
- */
+    /** Deletes up to 1,000 objects in one request. Missing objects count as deleted. */
     void delete(List<String> keys) throws IOException {
         StringBuilder xml = new StringBuilder("<Delete><Quiet>true</Quiet>");
         keys.forEach(key -> xml.append("<Object><Key>").append(key).append("</Key></Object>"));
@@ -224,9 +222,7 @@ final class S3Session implements Closeable {
         reset();
     }
 
-    /**
- * Returns the S3 error code in an XML error response, or an empty string.
- */
+    /** Returns the S3 error code in an XML error response, or an empty string. */
     static String errorCode(CharSequence response) {
         String text = response.toString();
         int start = text.indexOf("<Code>");

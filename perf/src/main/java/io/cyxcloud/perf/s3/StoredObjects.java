@@ -1,7 +1,8 @@
 package io.cyxcloud.perf.s3;
 
-import io.cyxcloud.infra.s3client.Credentials;
-import io.cyxcloud.infra.s3client.RequestSigner;
+import io.cyxcloud.tools.s3client.Credentials;
+import io.cyxcloud.tools.s3client.RequestSigner;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +13,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Stores and reads equal-sized objects in a dedicated bucket, as background data for other benchmarks. Thread-safe; it opens one connection per concurrent call.
+ * Stores and reads equal-sized objects in a dedicated bucket, as background data for other
+ * benchmarks. Thread-safe; it opens one connection per concurrent call.
  */
 public final class StoredObjects implements Closeable {
     private static final String BUCKET = "bench";
@@ -31,14 +33,13 @@ public final class StoredObjects implements Closeable {
         this.payload = new Payload(sizeBytes, 1);
     }
 
-    /**
- * Creates the bucket and the objects. Call it once.
- */
+    /** Creates the bucket and the objects. Call it once. */
     public void store(long objectCount) throws IOException, InterruptedException {
         try (S3Session session = session()) {
             var _ = session.createBucket();
         }
-        BenchWorkerPool crew = new BenchWorkerPool(CONCURRENCY, this::session, objectCount, this::put);
+        BenchWorkerPool crew =
+                new BenchWorkerPool(CONCURRENCY, this::session, objectCount, this::put);
         crew.start();
         if (!crew.await(STORE_MS_MAX) || crew.failedCount() > 0) {
             crew.abort();
@@ -47,9 +48,7 @@ public final class StoredObjects implements Closeable {
         count = objectCount;
     }
 
-    /**
- * Reads one object. The number is taken modulo the object count.
- */
+    /** Reads one object. The number is taken modulo the object count. */
     public void get(long number) {
         S3Session pooled = idle.poll();
         S3Session session = pooled == null ? session() : pooled;

@@ -1,4 +1,4 @@
-/** The S3 benchmark, with a lean client of its own that weighs little beside the server. */
+/** The S3 benchmark, with a client that uses little CPU time. */
 @NullMarked
 package io.cyxcloud.perf.s3;
 

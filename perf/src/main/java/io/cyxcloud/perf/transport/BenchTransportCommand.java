@@ -1,27 +1,30 @@
 package io.cyxcloud.perf.transport;
 
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.infra.pki.CertificateAuthority;
-import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.perf.measure.ByteSize;
+import io.cyxcloud.server.pki.CertificateAuthority;
+import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.shardstore.client.Transport;
 import io.cyxcloud.shardstore.protocol.Frame;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.shardstore.server.ServerTransports;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Clock;
-import java.util.List;
-import java.util.concurrent.Callable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.concurrent.Callable;
+
 /**
- * Implements {@code cyxcloud bench transport}, which compares the shard protocol with plain Netty over loopback.
+ * Implements {@code cyxcloud bench transport}, which compares the shard protocol with plain Netty
+ * over loopback.
  */
 @Command(
         name = "transport",
@@ -64,7 +67,8 @@ public final class BenchTransportCommand implements Callable<Integer> {
             names = "--warmup-seconds",
             defaultValue = "3",
             paramLabel = "S",
-            description = "Duration of the warm-up before each measurement. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Duration of the warm-up before each measurement. Default: ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Option(
@@ -93,7 +97,8 @@ public final class BenchTransportCommand implements Callable<Integer> {
         }
         Path directory = Files.createTempDirectory("cyxcloud-bench");
         try {
-            CertificateAuthority authority = CertificateAuthority.create(directory, Clock.systemUTC());
+            CertificateAuthority authority =
+                    CertificateAuthority.create(directory, Clock.systemUTC());
             TlsFiles node = issue(authority, PeerRole.NODE, ShardLoad.NODE.value());
             TlsFiles gateway = issue(authority, PeerRole.GATEWAY, "bench");
             for (Load each : loads) {

@@ -10,12 +10,11 @@ import io.cyxcloud.shardstore.protocol.ShardRange;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
+
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Discards writes and returns fixed content for reads, so that only the transport is measured.
- */
+/** Discards writes and returns fixed content for reads, so that only the transport is measured. */
 final class DisklessShards implements ShardHandler {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
     private final ByteBuf content;

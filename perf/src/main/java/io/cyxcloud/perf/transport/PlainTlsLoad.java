@@ -13,6 +13,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.ssl.SslContext;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,7 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * The baseline: Netty with TLS and no protocol. A request is the bare payload. The server responds with one byte once it has received all of it, without inspecting it.
+ * The baseline: Netty with TLS and no protocol. A request is the bare payload. The server responds
+ * with one byte once it has received all of it, without inspecting it.
  */
 final class PlainTlsLoad implements TransportLoad {
     private final NetThreads serverThreads = new NetThreads(1, "plain-server");

@@ -17,15 +17,14 @@ import io.cyxcloud.shardstore.server.ServerTransports;
 import io.cyxcloud.shardstore.server.ShardServer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Sends shard puts or gets through the real client and server to a diskless node.
- */
+/** Sends shard puts or gets through the real client and server to a diskless node. */
 final class ShardLoad implements TransportLoad {
     static final NodeId NODE = new NodeId("bench");
     private static final ShardId SHARD =

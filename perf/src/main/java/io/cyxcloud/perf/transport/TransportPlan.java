@@ -2,6 +2,7 @@ package io.cyxcloud.perf.transport;
 
 /**
  * The parameters of a transport benchmark run.
+ *
  * @param sizeBytes the payload size of a request
  * @param concurrency the number of requests in flight
  * @param seconds the measured duration

@@ -1,6 +1,7 @@
 package io.cyxcloud.perf.transport;
 
 import com.sun.management.OperatingSystemMXBean;
+
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -15,12 +16,14 @@ final class TransportRun {
     private static final int DRAIN_SECONDS_MAX = 30;
 
     /**
- * One line of the report.
- * @param megabytesPerSecond payload throughput, in 10^6 bytes per second
- * @param cpuSecondsPerGibibyte process CPU time, including client, server, JIT and garbage collector
- * @param medianMicros the median request latency
- * @param p99Micros the 99th percentile of the request latency
- */
+     * One line of the report.
+     *
+     * @param megabytesPerSecond payload throughput, in 10^6 bytes per second
+     * @param cpuSecondsPerGibibyte process CPU time, including client, server, JIT and garbage
+     *     collector
+     * @param medianMicros the median request latency
+     * @param p99Micros the 99th percentile of the request latency
+     */
     record Result(
             String name,
             double megabytesPerSecond,

@@ -1,4 +1,4 @@
-/** What the shard protocol's transport costs, beside plain Netty with TLS. */
+/** Benchmarks the shard transport against plain Netty with TLS. */
 @NullMarked
 package io.cyxcloud.perf.transport;
 

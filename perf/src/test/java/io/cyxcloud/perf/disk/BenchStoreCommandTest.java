@@ -2,6 +2,11 @@ package io.cyxcloud.perf.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import picocli.CommandLine;
+
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -9,9 +14,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 final class BenchStoreCommandTest {
     @TempDir Path temp;
@@ -70,8 +72,11 @@ final class BenchStoreCommandTest {
     }
 
     /**
- * The design target for 410 KiB shards is at least 80% of the sequential writer's throughput and a write amplification of at most 1.05. The stores alternate and the best round counts. The test requires only half of the throughput target, to tolerate a busy machine; {@code bench store} measures the exact ratio.
- */
+     * The design target for 410 KiB shards is at least 80% of the sequential writer's throughput
+     * and a write amplification of at most 1.05. The stores alternate and the best round counts.
+     * The test requires only half of the throughput target, to tolerate a busy machine; {@code
+     * bench store} measures the exact ratio.
+     */
     @Test
     void meetsThroughputAndWriteAmplificationTargets() throws Exception {
         ShardSource source = new ShardSource(410 << 10);
@@ -95,8 +100,8 @@ final class BenchStoreCommandTest {
     }
 
     /**
- * The target is 2 s on an idle machine for any data size. This test allows for a busy machine.
- */
+     * The target is 2 s on an idle machine for any data size. This test allows for a busy machine.
+     */
     @Test
     void aKilledProcessLosesNothing() {
         assertThat(run("--recovery", "96MiB")).as(out.toString()).isZero();
@@ -104,7 +109,8 @@ final class BenchStoreCommandTest {
         assertThat(out.toString()).contains("serves again after", ", 0 shards missing");
         Matcher seconds = Pattern.compile("serves again after ([0-9.]+) s").matcher(out.toString());
         assertThat(seconds.find()).isTrue();
-        // Recovery rereads only the most recent writes, so its time does not grow with the stored data.
+        // Recovery rereads only the most recent writes, so its time does not grow with the stored
+        // data.
         assertThat(Double.parseDouble(seconds.group(1))).isLessThan(10);
     }
 }

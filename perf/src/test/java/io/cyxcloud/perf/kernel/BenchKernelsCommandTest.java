@@ -5,15 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
+import org.junit.jupiter.api.Test;
+
+import picocli.CommandLine;
+
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
-import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
 
-/**
- * Tests the command's output, not its speed, with measurements of a few milliseconds.
- */
+/** Tests the command's output, not its speed, with measurements of a few milliseconds. */
 class BenchKernelsCommandTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();

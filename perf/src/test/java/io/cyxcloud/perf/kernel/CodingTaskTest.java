@@ -2,15 +2,15 @@ package io.cyxcloud.perf.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.ingest.core.rs.Coder;
-import io.cyxcloud.ingest.core.rs.ReedSolomon;
-import java.lang.foreign.MemorySegment;
+import io.cyxcloud.ingest.erasure.core.Coder;
+import io.cyxcloud.ingest.erasure.core.ReedSolomon;
+
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Checks that the baseline produces the same bytes as the production kernels.
- */
+import java.lang.foreign.MemorySegment;
+
+/** Checks that the baseline produces the same bytes as the production kernels. */
 class CodingTaskTest {
     private static final int SHARD_BYTES = 300;
 

@@ -3,8 +3,10 @@ package io.cyxcloud.perf.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.perf.measure.OpenLoopLoad;
-import java.util.List;
+
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
 
 class TargetCheckTest {
     private static MetadataRound round(double perSecond, double p99Ms, long failed) {
@@ -38,8 +40,14 @@ class TargetCheckTest {
 
     @Test
     void slowerInstanceCountsAsGrowthButSlowerMachineDoesNot() {
-        assertThat(TargetCheck.ofGrowth(MetadataLoad.COMMITS, using(0.5, 0.5), using(0.8, 0.8)).met()).isTrue();
-        assertThat(TargetCheck.ofGrowth(MetadataLoad.COMMITS, using(0.5, 0.5), using(0.62, 0.5)).line())
+        assertThat(
+                        TargetCheck.ofGrowth(MetadataLoad.COMMITS, using(0.5, 0.5), using(0.8, 0.8))
+                                .met())
+                .isTrue();
+        assertThat(
+                        TargetCheck.ofGrowth(
+                                        MetadataLoad.COMMITS, using(0.5, 0.5), using(0.62, 0.5))
+                                .line())
                 .startsWith("MISSED");
     }
 }

@@ -2,10 +2,16 @@ package io.cyxcloud.perf.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.infra.CommandProvider;
-import io.cyxcloud.infra.s3client.CredentialSource;
-import io.cyxcloud.infra.s3client.Credentials;
+import io.cyxcloud.cli.CommandProvider;
 import io.cyxcloud.perf.BenchProvider;
+import io.cyxcloud.tools.s3client.CredentialSource;
+import io.cyxcloud.tools.s3client.Credentials;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import picocli.CommandLine;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -13,9 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.ServiceLoader;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 class BenchS3CommandTest {
     private final StringWriter out = new StringWriter();

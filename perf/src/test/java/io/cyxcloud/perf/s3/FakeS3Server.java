@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,9 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * A minimal in-memory S3 server for client tests, with switches to inject faults.
- */
+/** A minimal in-memory S3 server for client tests, with switches to inject faults. */
 final class FakeS3Server implements AutoCloseable {
     private static final Pattern KEY = Pattern.compile("<Key>([^<]*)</Key>");
 
@@ -66,7 +65,10 @@ final class FakeS3Server implements AutoCloseable {
         switch (exchange.getRequestMethod()) {
             case "PUT" -> {
                 boolean created = buckets.add(bucket);
-                respond(exchange, created ? 200 : 409, created ? "" : error("BucketAlreadyOwnedByYou"));
+                respond(
+                        exchange,
+                        created ? 200 : 409,
+                        created ? "" : error("BucketAlreadyOwnedByYou"));
             }
             case "DELETE" -> {
                 boolean empty = objects.isEmpty();

@@ -2,16 +2,16 @@ package io.cyxcloud.repair.agent;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.ingest.ShardRebuilder;
+import io.cyxcloud.ingest.api.ShardRebuilder;
 import io.cyxcloud.repair.agent.RepairListener.Result;
 import io.cyxcloud.repair.agent.RepairListener.Task;
-import java.io.IOException;
-import java.util.Map;
+
 import org.jspecify.annotations.Nullable;
 
-/**
- * A rebuilder that reports each rebuilt or copied shard to a listener.
- */
+import java.io.IOException;
+import java.util.Map;
+
+/** A rebuilder that reports each rebuilt or copied shard to a listener. */
 public record ObservedRebuilder(ShardRebuilder rebuilder, RepairListener listener)
         implements ShardRebuilder {
     @Override
@@ -34,9 +34,11 @@ public record ObservedRebuilder(ShardRebuilder rebuilder, RepairListener listene
 
     private void report(Task task, @Nullable Outcome outcome) {
         switch (outcome) {
-            case Outcome.Rebuilt rebuilt -> listener.onShardResult(task, Result.DONE, rebuilt.sizeBytes());
+            case Outcome.Rebuilt rebuilt ->
+                    listener.onShardResult(task, Result.DONE, rebuilt.sizeBytes());
             case Outcome.Intact _ -> listener.onShardResult(task, Result.SOUND, 0);
-            case Outcome.Failed _, Outcome.HashMismatch _ -> listener.onShardResult(task, Result.FAILED, 0);
+            case Outcome.Failed _, Outcome.HashMismatch _ ->
+                    listener.onShardResult(task, Result.FAILED, 0);
             case null -> listener.onShardResult(task, Result.FAILED, 0);
         }
     }

@@ -6,6 +6,15 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.repair.RepairCommand;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.topic.Topics;
+
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -15,16 +24,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Consumes repair commands in a consumer group and executes them. An offset is committed only after the command's outcomes are in the log, so another agent retries the command if this one dies. One thread polls, and a bounded number of commands run concurrently on virtual threads.
+ * Consumes repair commands in a consumer group and executes them. An offset is committed only after
+ * the command's outcomes are in the log, so another agent retries the command if this one dies. One
+ * thread polls, and a bounded number of commands run concurrently on virtual threads.
  */
 public final class RepairAgent implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RepairAgent.class);
@@ -33,8 +37,9 @@ public final class RepairAgent implements AutoCloseable {
     private static final Duration BACKOFF = Duration.ofSeconds(1);
 
     /**
- * A rebuild ends within a few request timeouts, and the poller waits for at most one between polls.
- */
+     * A rebuild ends within a few request timeouts, and the poller waits for at most one between
+     * polls.
+     */
     private static final int POLL_INTERVAL_MS_MAX = 300_000;
 
     private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
@@ -50,16 +55,15 @@ public final class RepairAgent implements AutoCloseable {
     private volatile boolean closed;
 
     /**
- * Starts the agent.
- * @param repairsInFlightMax commands executed concurrently
- */
+     * Starts the agent.
+     *
+     * @param repairsInFlightMax commands executed concurrently
+     */
     public RepairAgent(KafkaAccess kafka, RepairExecutor work, int repairsInFlightMax) {
         this(consumer(kafka, repairsInFlightMax), work, repairsInFlightMax);
     }
 
-    /**
- * Starts the agent, which takes ownership of the consumer.
- */
+    /** Starts the agent, which takes ownership of the consumer. */
     RepairAgent(Consumer<byte[], byte[]> consumer, RepairExecutor work, int repairsInFlightMax) {
         this.work = work;
         this.permits = new Semaphore(repairsInFlightMax);
@@ -97,9 +101,7 @@ public final class RepairAgent implements AutoCloseable {
         }
     }
 
-    /**
- * Polls once. Survives any failure, because this is the only poller in the process.
- */
+    /** Polls once. Survives any failure, because this is the only poller in the process. */
     private void pollOnce() throws InterruptedException {
         try {
             for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_MAX)) {
@@ -113,7 +115,9 @@ public final class RepairAgent implements AutoCloseable {
             commitCompleted();
             Optional<Throwable> failure = pending.failure();
             if (failure.isPresent()) {
-                LOG.warn("cannot append a repair outcome to the log; retrying uncommitted repairs", failure.get());
+                LOG.warn(
+                        "cannot append a repair outcome to the log; retrying uncommitted repairs",
+                        failure.get());
                 rewindToUncommitted();
                 Thread.sleep(BACKOFF);
             }
@@ -123,9 +127,7 @@ public final class RepairAgent implements AutoCloseable {
         }
     }
 
-    /**
- * Commits asynchronously. If the commit fails, the next one covers its offsets.
- */
+    /** Commits asynchronously. If the commit fails, the next one covers its offsets. */
     private void commitCompleted() {
         Map<TopicPartition, OffsetAndMetadata> completed = pending.removeCompleted();
         if (!completed.isEmpty()) {
@@ -146,8 +148,8 @@ public final class RepairAgent implements AutoCloseable {
     }
 
     /**
- * Waits for in-flight commands and commits them, so that the next owner does not repeat them.
- */
+     * Waits for in-flight commands and commits them, so that the next owner does not repeat them.
+     */
     private void drainAndCommit() {
         pending.await();
         Map<TopicPartition, OffsetAndMetadata> completed = pending.removeCompleted();
@@ -180,9 +182,7 @@ public final class RepairAgent implements AutoCloseable {
         }
     }
 
-    /**
- * Waits a few seconds for in-flight commands. Unfinished commands are not committed.
- */
+    /** Waits a few seconds for in-flight commands. Unfinished commands are not committed. */
     @Override
     public void close() {
         closed = true;

@@ -15,30 +15,32 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.ShardId;
-import io.cyxcloud.ingest.ChunkDirectory;
-import io.cyxcloud.ingest.ShardRebuilder;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome;
+import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.api.ShardRebuilder;
+import io.cyxcloud.ingest.api.ShardRebuilder.Outcome;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Executes repair commands and publishes their outcomes. Blocking and thread-safe.
- * 
- * <p>Execution is idempotent: a repeated command finds the shards no longer missing, or already intact on the target. A command whose lease has expired still runs if its shards are missing, because the lease was set by another machine's clock. At worst a shard then has two copies.
+ *
+ * <p>Execution is idempotent: a repeated command finds the shards no longer missing, or already
+ * intact on the target. A command whose lease has expired still runs if its shards are missing,
+ * because the lease was set by another machine's clock. At worst a shard then has two copies.
  */
 public final class RepairExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(RepairExecutor.class);
 
-    /**
- * Receives outcomes. Each future completes when the event is in the log.
- */
+    /** Receives outcomes. Each future completes when the event is in the log. */
     public interface OutcomeLog {
         CompletableFuture<?> append(RepairEvent event);
 
@@ -51,9 +53,10 @@ public final class RepairExecutor {
     private final RepairListener listener;
 
     /**
- * Creates an executor.
- * @param listener notified of each command, on the thread that executes it
- */
+     * Creates an executor.
+     *
+     * @param listener notified of each command, on the thread that executes it
+     */
     public RepairExecutor(
             ChunkDirectory directory,
             ShardRebuilder rebuilder,
@@ -66,9 +69,11 @@ public final class RepairExecutor {
     }
 
     /**
- * Rebuilds the shards that are still missing and copies those that must still move, then waits until each shard's outcome is in the log.
- * @throws java.util.concurrent.CompletionException if an outcome cannot be appended
- */
+     * Rebuilds the shards that are still missing and copies those that must still move, then waits
+     * until each shard's outcome is in the log.
+     *
+     * @throws java.util.concurrent.CompletionException if an outcome cannot be appended
+     */
     public void execute(RepairScheduled command) {
         long startNs = System.nanoTime();
         listener.onStarted(command);
@@ -119,7 +124,8 @@ public final class RepairExecutor {
                                                 failed(
                                                         command,
                                                         target,
-                                                        "the target node is not in the cluster map")));
+                                                        "the target node is not in the cluster"
+                                                            + " map")));
             }
         }
         if (location != null && !wanted.isEmpty()) {
@@ -156,13 +162,16 @@ public final class RepairExecutor {
         return switch (outcome) {
             case Outcome.Failed(String reason) -> failed(command, target, reason);
             case Outcome.HashMismatch(String reason) -> {
-                // Cancel instead of failing the node: another target would store the shard with no recorded hash to check it against.
+                // Cancel instead of failing the node: another target would store the shard with no
+                // recorded hash to check it against.
                 LOG.error("not storing {} of {}: {}", target, location.chunk(), reason);
                 yield cancelled(command, target, reason);
             }
             case Outcome.Rebuilt rebuilt -> relocated(location, target, rebuilt.sources());
             case Outcome.Intact(int sizeBytes, Bytes blake3) -> {
-                // The loss report was wrong, raced with an in-flight push, or the node's acknowledgement never reached the log. The node will not acknowledge again, so publish the acknowledgement here.
+                // The loss report was wrong, raced with an in-flight push, or the node's
+                // acknowledgement never reached the log. The node will not acknowledge again, so
+                // publish the acknowledgement here.
                 outcomes.append(
                                 new ShardStored(
                                         new ShardId(location.chunk(), target.index()),

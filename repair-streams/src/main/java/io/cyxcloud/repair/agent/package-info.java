@@ -1,4 +1,4 @@
-/** Agents that carry repair commands out. */
+/** Executes repair commands. */
 @NullMarked
 package io.cyxcloud.repair.agent;
 

@@ -4,34 +4,29 @@ import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.placement.client.Metadata;
-import java.util.Optional;
+import io.cyxcloud.placement.api.Metadata;
+
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lists the chunks that have shards on a node, and locates chunks. All calls block.
- */
+import java.util.Optional;
+
+/** Lists the chunks that have shards on a node, and locates chunks. All calls block. */
 public interface HeldChunks {
-    /**
- * Returns the number of chunk partitions.
- */
+    /** Returns the number of chunk partitions. */
     int partitions();
 
     /**
- * Returns one ordered page of the shards that a node holds.
- * @param from the first chunk, or null to start at the beginning
- * @param chunksMax 1 to 1000
- */
+     * Returns one ordered page of the shards that a node holds.
+     *
+     * @param from the first chunk, or null to start at the beginning
+     * @param chunksMax 1 to 1000
+     */
     HeldShardsResponse held(int partition, NodeId node, @Nullable ChunkId from, int chunksMax);
 
-    /**
- * Returns the chunk's location, or empty if the chunk is no longer referenced.
- */
+    /** Returns the chunk's location, or empty if the chunk is no longer referenced. */
     Optional<ChunkLocation> locate(ChunkId chunk);
 
-    /**
- * Returns an implementation that queries the metadata service.
- */
+    /** Returns an implementation that queries the metadata service. */
     static HeldChunks of(Metadata metadata) {
         return new HeldChunks() {
             @Override

@@ -4,16 +4,16 @@ import io.cyxcloud.events.query.HeldShard;
 import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /**
  * Scans the chunks on a node cyclically, partition by partition, in bounded steps. Not thread-safe.
  */
 final class NodeChunkScan {
-    /**
- * Visits a chunk. Returning false ends the step, and the next step starts at that chunk.
- */
+    /** Visits a chunk. Returning false ends the step, and the next step starts at that chunk. */
     interface Visitor {
         boolean visit(ChunkId chunk);
     }
@@ -29,15 +29,18 @@ final class NodeChunkScan {
     }
 
     /**
- * Visits at most {@code chunksMax} chunks, each once, and reads at most as many pages as there are partitions.
- * @return whether the scan passed the end of the last partition
- */
+     * Visits at most {@code chunksMax} chunks, each once, and reads at most as many pages as there
+     * are partitions.
+     *
+     * @return whether the scan passed the end of the last partition
+     */
     boolean advance(int chunksMax, Visitor visitor) {
         boolean wrapped = false;
         int remaining = chunksMax;
         int partitions = chunks.partitions();
         for (int page = 0; page < partitions && remaining > 0; page++) {
-            HeldShardsResponse response = chunks.held(partition % partitions, node, next, remaining);
+            HeldShardsResponse response =
+                    chunks.held(partition % partitions, node, next, remaining);
             List<ChunkId> held =
                     response.shards().stream()
                             .filter(HeldShard::isExpected)

@@ -14,21 +14,26 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
 import io.cyxcloud.repair.core.balance.InFlightMoves;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Supplier;
+
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.errors.WakeupException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
 /**
- * Runs the rebalancer while this process is the leader, which is the consumer group member assigned the single heartbeat partition. A new leader first reads recent move orders from the log. Owns its thread and consumer.
- * 
- * <p>Two processes may briefly both act as leader. This exceeds a node's rate limit by one burst and is otherwise harmless, because a chunk with a pending move is skipped.
+ * Runs the rebalancer while this process is the leader, which is the consumer group member assigned
+ * the single heartbeat partition. A new leader first reads recent move orders from the log. Owns
+ * its thread and consumer.
+ *
+ * <p>Two processes may briefly both act as leader. This exceeds a node's rate limit by one burst
+ * and is otherwise harmless, because a chunk with a pending move is skipped.
  */
 public final class RebalanceLeader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RebalanceLeader.class);
@@ -38,8 +43,8 @@ public final class RebalanceLeader implements AutoCloseable {
     private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
 
     /**
- * Short steps keep batches small: readers notice twenty moves that start together, but not two.
- */
+     * Short steps keep batches small: readers notice twenty moves that start together, but not two.
+     */
     private static final long STEP_MS = 200;
 
     private final RecordDecoder<Heartbeat> decoder = RecordDecoder.lenient(Topics.HEARTBEATS);
@@ -59,9 +64,7 @@ public final class RebalanceLeader implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("rebalance").start(this::run);
     }
 
-    /**
- * Starts the leader election. Does not take ownership of the log or the other arguments.
- */
+    /** Starts the leader election. Does not take ownership of the log or the other arguments. */
     public static RebalanceLeader start(
             BalanceLimits limits,
             KafkaAccess kafka,
@@ -103,9 +106,7 @@ public final class RebalanceLeader implements AutoCloseable {
         }
     }
 
-    /**
- * Polls and steps once. Survives any failure, because a later scan finds the missed moves.
- */
+    /** Polls and steps once. Survives any failure, because a later scan finds the missed moves. */
     private void pollOnce() throws InterruptedException {
         try {
             for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_MAX)) {
@@ -130,14 +131,11 @@ public final class RebalanceLeader implements AutoCloseable {
         }
     }
 
-    /**
- * Returns the move orders that are recent enough to still be in flight, in log order.
- */
+    /** Returns the move orders that are recent enough to still be in flight, in log order. */
     private List<ShardMoveRequested> recentMoves(long nowMs) {
         List<ShardMoveRequested> orders = new ArrayList<>();
         EventFeed feed =
-                new EventFeed(
-                        kafka, Map.of(Topics.PLACEMENTS, nowMs - InFlightMoves.TIMEOUT_MS));
+                new EventFeed(kafka, Map.of(Topics.PLACEMENTS, nowMs - InFlightMoves.TIMEOUT_MS));
         try {
             feed.drain(entry -> {
                 try {
@@ -157,7 +155,8 @@ public final class RebalanceLeader implements AutoCloseable {
     private void onHeartbeat(ConsumerRecord<byte[], byte[]> record) {
         try {
             decoder.read(record)
-                    .ifPresent(heartbeat -> rebalancer.onHeartbeat(heartbeat, System.currentTimeMillis()));
+                    .ifPresent(heartbeat ->
+                            rebalancer.onHeartbeat(heartbeat, System.currentTimeMillis()));
         } catch (UnreadableRecordException e) {
             LOG.debug("skipping unreadable heartbeat", e);
         }

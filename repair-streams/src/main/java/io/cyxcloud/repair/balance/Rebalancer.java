@@ -12,13 +12,17 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.repair.core.RepairCluster;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
 import io.cyxcloud.repair.core.balance.ClusterBalance;
-import io.cyxcloud.repair.core.balance.MoveRateLimiter;
 import io.cyxcloud.repair.core.balance.InFlightMoves;
+import io.cyxcloud.repair.core.balance.MoveRateLimiter;
 import io.cyxcloud.repair.core.balance.RebalanceDecider;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Move;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Stay;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.StayReason;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,46 +32,36 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Orders shard moves, in five steps per second. While the cluster is skewed it scans the chunks of the fullest nodes, and it also scans all nodes cyclically for placement rule violations. The repair pipeline executes the moves. Nothing is ordered until every writable node has reported its usage. Blocking; used by one thread of one process.
+ * Orders shard moves, in five steps per second. While the cluster is skewed it scans the chunks of
+ * the fullest nodes, and it also scans all nodes cyclically for placement rule violations. The
+ * repair pipeline executes the moves. Nothing is ordered until every writable node has reported its
+ * usage. Blocking; used by one thread of one process.
  */
 final class Rebalancer {
-    /**
- * Per source node and step. At 400 KiB per shard this is over ten times the rate limit.
- */
+    /** Per source node and step. At 400 KiB per shard this is over ten times the rate limit. */
     private static final int CHUNKS_PER_SOURCE_MAX = 20;
 
-    /**
- * Chunks checked for rule violations per step, which is a million chunks in 90 minutes.
- */
+    /** Chunks checked for rule violations per step, which is a million chunks in 90 minutes. */
     private static final int RULE_SCAN_CHUNKS_MAX = 40;
 
-    /**
- * Move orders of a previous leader that one step checks.
- */
+    /** Move orders of a previous leader that one step checks. */
     private static final int ADOPTED_PER_STEP_MAX = 500;
 
-    /**
- * Source nodes scanned for balance per step. The next step continues with the others.
- */
+    /** Source nodes scanned for balance per step. The next step continues with the others. */
     private static final int SOURCES_PER_STEP_MAX = 32;
 
-    /**
- * Delay after a full scan of a node found nothing to move. A cluster map change ends it.
- */
+    /** Delay after a full scan of a node found nothing to move. A cluster map change ends it. */
     private static final long BALANCE_SCAN_IDLE_MS = 600_000;
 
     /**
- * Delay after a full rule scan of a node with no moves in flight and all chunks fully redundant. A cluster map change ends it.
- */
+     * Delay after a full rule scan of a node with no moves in flight and all chunks fully
+     * redundant. A cluster map change ends it.
+     */
     private static final long RULE_SCAN_IDLE_MS = 60_000;
 
-    /**
- * Age after which a node's usage report is discarded.
- */
+    /** Age after which a node's usage report is discarded. */
     private static final long USAGE_AGE_MS_MAX = 15_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
@@ -96,11 +90,12 @@ final class Rebalancer {
     private int sourceCursor;
 
     /**
- * Creates a rebalancer with no moves in flight.
- * @param map supplies the latest cluster map
- * @param throttle supplies the throttle that protects gateway reads
- * @param orders publishes a move order and returns once it is in the log
- */
+     * Creates a rebalancer with no moves in flight.
+     *
+     * @param map supplies the latest cluster map
+     * @param throttle supplies the throttle that protects gateway reads
+     * @param orders publishes a move order and returns once it is in the log
+     */
     Rebalancer(
             BalanceLimits limits,
             HeldChunks chunks,
@@ -120,9 +115,11 @@ final class Rebalancer {
     }
 
     /**
- * Takes over from a previous leader. No new move is ordered until the inherited orders have been checked, and every node's burst is treated as spent.
- * @param recent orders within the move timeout, oldest first
- */
+     * Takes over from a previous leader. No new move is ordered until the inherited orders have
+     * been checked, and every node's burst is treated as spent.
+     *
+     * @param recent orders within the move timeout, oldest first
+     */
     void takeOver(List<ShardMoveRequested> recent, long nowMs) {
         reset();
         recent.forEach(order -> inheritedOrders.put(order.chunk(), order));
@@ -130,9 +127,7 @@ final class Rebalancer {
         map.get().nodes().forEach(rateLimiter::consumeBurst);
     }
 
-    /**
- * Discards all state after the loss of leadership.
- */
+    /** Discards all state after the loss of leadership. */
     void reset() {
         usageByNode.clear();
         moves.clear();
@@ -168,7 +163,9 @@ final class Rebalancer {
                         .toList();
         balanceScans.keySet().retainAll(writableNodes);
         ruleScans.keySet().retainAll(writableNodes);
-        if (now.rebalancePaused() || writableNodes.isEmpty() || !usageByNode.keySet().containsAll(writableNodes)) {
+        if (now.rebalancePaused()
+                || writableNodes.isEmpty()
+                || !usageByNode.keySet().containsAll(writableNodes)) {
             return;
         }
         Map<NodeId, Long> usedBytes = new HashMap<>();
@@ -186,18 +183,22 @@ final class Rebalancer {
         if (skewed) {
             scanForBalance(balance.sources(limits.skewEnd()), nowMs);
         }
-        scanForViolations(writableNodes.get(Math.floorMod(ruleScanCursor, writableNodes.size())), nowMs);
+        scanForViolations(
+                writableNodes.get(Math.floorMod(ruleScanCursor, writableNodes.size())), nowMs);
     }
 
     /**
- * Scans one node at a time. The first nodes already cover most chunks, and scans in parallel would all visit the same chunks.
- */
+     * Scans one node at a time. The first nodes already cover most chunks, and scans in parallel
+     * would all visit the same chunks.
+     */
     private void scanForViolations(NodeId node, long nowMs) {
         if (nextRuleScanMs.getOrDefault(node, 0L) > nowMs) {
             ruleScanCursor++;
             return;
         }
-        boolean wrapped = scanOf(ruleScans, node).advance(RULE_SCAN_CHUNKS_MAX, chunk -> evaluate(chunk, nowMs));
+        boolean wrapped =
+                scanOf(ruleScans, node)
+                        .advance(RULE_SCAN_CHUNKS_MAX, chunk -> evaluate(chunk, nowMs));
         if (wrapped) {
             ruleScanCursor++;
         }
@@ -206,11 +207,10 @@ final class Rebalancer {
         }
     }
 
-    /**
- * Checks a batch of inherited orders and starts tracking those still in flight.
- */
+    /** Checks a batch of inherited orders and starts tracking those still in flight. */
     private void adoptInheritedOrders() {
-        for (ShardMoveRequested order : inheritedOrders.values().stream().limit(ADOPTED_PER_STEP_MAX).toList()) {
+        for (ShardMoveRequested order :
+                inheritedOrders.values().stream().limit(ADOPTED_PER_STEP_MAX).toList()) {
             if (!moves.hasCapacity()) {
                 return;
             }
@@ -226,11 +226,13 @@ final class Rebalancer {
     private void scanForBalance(List<NodeId> sources, long nowMs) {
         for (int i = 0; i < Math.min(SOURCES_PER_STEP_MAX, sources.size()); i++) {
             NodeId source = sources.get(Math.floorMod(sourceCursor++, sources.size()));
-            if (!rateLimiter.permits(source) || nextBalanceScanMs.getOrDefault(source, 0L) > nowMs) {
+            if (!rateLimiter.permits(source)
+                    || nextBalanceScanMs.getOrDefault(source, 0L) > nowMs) {
                 continue;
             }
             boolean wrapped =
-                    scanOf(balanceScans, source).advance(CHUNKS_PER_SOURCE_MAX, chunk -> evaluate(chunk, nowMs));
+                    scanOf(balanceScans, source)
+                            .advance(CHUNKS_PER_SOURCE_MAX, chunk -> evaluate(chunk, nowMs));
             if (wrapped && !productiveSources.remove(source)) {
                 nextBalanceScanMs.put(source, nowMs + BALANCE_SCAN_IDLE_MS);
             }
@@ -242,8 +244,8 @@ final class Rebalancer {
     }
 
     /**
- * Orders a move for the chunk if needed. Returns false if the chunk must be evaluated again.
- */
+     * Orders a move for the chunk if needed. Returns false if the chunk must be evaluated again.
+     */
     private boolean evaluate(ChunkId chunk, long nowMs) {
         if (!moves.hasCapacity()) {
             return false;

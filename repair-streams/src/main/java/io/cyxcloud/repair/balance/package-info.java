@@ -1,4 +1,4 @@
-/** Moves shards between nodes: walks over what they hold, and orders what the rules say. */
+/** Scans the shards of full nodes and orders moves to emptier ones. */
 @NullMarked
 package io.cyxcloud.repair.balance;
 

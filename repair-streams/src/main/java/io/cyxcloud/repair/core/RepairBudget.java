@@ -5,13 +5,19 @@ import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 
 /**
  * Limits on the concurrent repairs that one process schedules.
- * 
- * <p>Less urgent repairs leave headroom, so that more urgent ones need not wait: {@link Urgency#PATIENT} repairs use up to half of the budget, {@link Urgency#SOON} three quarters, and moves a quarter. When gateway reads slow down, the {@link BackgroundThrottle} reduces these limits further. Chunks at the write quorum keep at least half of their limit, and chunks with k available shards are never throttled.
+ *
+ * <p>Less urgent repairs leave headroom, so that more urgent ones need not wait: {@link
+ * Urgency#PATIENT} repairs use up to half of the budget, {@link Urgency#SOON} three quarters, and
+ * moves a quarter. When gateway reads slow down, the {@link BackgroundThrottle} reduces these
+ * limits further. Chunks at the write quorum keep at least half of their limit, and chunks with k
+ * available shards are never throttled.
+ *
  * @param repairsMax commands in flight
  * @param repairsPerNodeMax commands in flight per target node
  * @param bytesMax bytes that in-flight repairs read and write; a single repair may exceed it
  * @param bytesPerNodeMax bytes to be written to one node; a single shard may exceed it
- * @param bytesPerLinkMax bytes that one datacenter receives from others, assuming that the nearest shards are read from the target's datacenter; a single repair may exceed it
+ * @param bytesPerLinkMax bytes that one datacenter receives from others, assuming that the nearest
+ *     shards are read from the target's datacenter; a single repair may exceed it
  */
 public record RepairBudget(
         int repairsMax,
@@ -20,16 +26,17 @@ public record RepairBudget(
         long bytesPerNodeMax,
         long bytesPerLinkMax) {
     /**
- * About 50 repairs of 4 MiB chunks, which keeps agents busy while outcomes are in transit. Each agent bounds its own concurrency.
- */
+     * About 50 repairs of 4 MiB chunks, which keeps agents busy while outcomes are in transit. Each
+     * agent bounds its own concurrency.
+     */
     public static final RepairBudget DEFAULT =
             new RepairBudget(64, 16, 256L << 20, 64L << 20, 128L << 20);
 
     private static final int EIGHTHS = 8;
 
     /**
- * Period over which a fractional limit is applied, by allowing one extra repair for part of it.
- */
+     * Period over which a fractional limit is applied, by allowing one extra repair for part of it.
+     */
     private static final long DUTY_CYCLE_MS = 2_000;
 
     private static final double URGENT_FRACTION_MIN = 0.5;
@@ -41,32 +48,34 @@ public record RepairBudget(
                 || bytesPerNodeMax < 1
                 || bytesPerLinkMax < 1
                 || bytesPerNodeMax > bytesMax) {
-            throw new IllegalArgumentException("repair budget limits must be positive, and bytesPerNodeMax at most bytesMax: " + this);
+            throw new IllegalArgumentException(
+                    "repair budget limits must be positive, and bytesPerNodeMax at most bytesMax: "
+                            + this);
         }
     }
 
-    /**
- * Creates a budget without a cross-datacenter limit.
- */
+    /** Creates a budget without a cross-datacenter limit. */
     public RepairBudget(
             int repairsMax, int repairsPerNodeMax, long bytesMax, long bytesPerNodeMax) {
         this(repairsMax, repairsPerNodeMax, bytesMax, bytesPerNodeMax, Long.MAX_VALUE);
     }
 
     /**
- * Returns how many commands may be in flight now. The fractional part of a throttled limit is granted for that fraction of the time, so the result can be 0.
- */
+     * Returns how many commands may be in flight now. The fractional part of a throttled limit is
+     * granted for that fraction of the time, so the result can be 0.
+     */
     int repairsMax(Urgency urgency, BackgroundThrottle throttle, long nowMs) {
         int unthrottledMax = Math.max(1, repairsMax * eighths(urgency) / EIGHTHS);
         double phase = (double) Math.floorMod(nowMs, DUTY_CYCLE_MS) / DUTY_CYCLE_MS;
-        return (int) Math.floor(unthrottledMax * effectiveFraction(urgency, throttle.ofCluster()) + phase);
+        return (int)
+                Math.floor(
+                        unthrottledMax * effectiveFraction(urgency, throttle.ofCluster()) + phase);
     }
 
-    /**
- * Returns how many commands may be in flight to one target node.
- */
+    /** Returns how many commands may be in flight to one target node. */
     int repairsPerNodeMax(Urgency urgency, BackgroundThrottle throttle, NodeId node) {
-        return Math.max(1, (int) (repairsPerNodeMax * effectiveFraction(urgency, throttle.of(node))));
+        return Math.max(
+                1, (int) (repairsPerNodeMax * effectiveFraction(urgency, throttle.of(node))));
     }
 
     private static double effectiveFraction(Urgency urgency, double fraction) {

@@ -6,9 +6,10 @@ import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.StorageClass;
-import io.cyxcloud.placement.core.placement.Placement;
-import io.cyxcloud.placement.core.placement.PlacementChoice.Chosen;
-import io.cyxcloud.placement.core.placement.PlacementChoice.TooFewNodes;
+import io.cyxcloud.placement.selection.core.Placement;
+import io.cyxcloud.placement.selection.core.PlacementChoice.Chosen;
+import io.cyxcloud.placement.selection.core.PlacementChoice.TooFewNodes;
+
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,9 +18,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * A view of one cluster map epoch for repair decisions. Immutable.
- */
+/** A view of one cluster map epoch for repair decisions. Immutable. */
 public final class RepairCluster {
     private final long epoch;
     private final Map<NodeId, NodeInfo> nodes = new HashMap<>();
@@ -48,16 +47,12 @@ public final class RepairCluster {
         return epoch;
     }
 
-    /**
- * Returns whether an operator paused all moves except those off draining nodes.
- */
+    /** Returns whether an operator paused all moves except those off draining nodes. */
     public boolean isRebalancePaused() {
         return rebalancePaused;
     }
 
-    /**
- * Returns the nodes that accept new shards, in no particular order.
- */
+    /** Returns the nodes that accept new shards, in no particular order. */
     public Stream<NodeInfo> writableNodes() {
         return nodes.values().stream().filter(node -> node.health().acceptsShards());
     }
@@ -66,40 +61,36 @@ public final class RepairCluster {
         return Optional.ofNullable(nodes.get(id));
     }
 
-    /**
- * Returns the node's datacenter, or an empty string for an unknown node.
- */
+    /** Returns the node's datacenter, or an empty string for an unknown node. */
     String datacenter(NodeId id) {
         NodeInfo node = nodes.get(id);
         return node == null ? "" : node.location().datacenter();
     }
 
     /**
- * Returns how many shards of a chunk one datacenter may hold. Counts every datacenter with a member that is neither draining nor offline, reachable or not.
- */
+     * Returns how many shards of a chunk one datacenter may hold. Counts every datacenter with a
+     * member that is neither draining nor offline, reachable or not.
+     */
     public int perDatacenterMax(StorageClass rules) {
         return rules.perDatacenterMax(datacenters);
     }
 
     /**
- * Returns whether the node failed but may still return, because it is a member without a replacement.
- */
+     * Returns whether the node failed but may still return, because it is a member without a
+     * replacement.
+     */
     boolean mayReturn(NodeId id) {
         return node(id).filter(
                         node -> node.health() == NodeHealth.FAILED && node.successor() == null)
                 .isPresent();
     }
 
-    /**
- * Returns the node that replaces this one, if any.
- */
+    /** Returns the node that replaces this one, if any. */
     Optional<NodeInfo> successor(NodeId id) {
         return node(id).map(NodeInfo::successor).flatMap(this::node);
     }
 
-    /**
- * Returns the writable nodes in placement's order of preference for the chunk.
- */
+    /** Returns the writable nodes in placement's order of preference for the chunk. */
     Stream<NodeInfo> preferred(ChunkId chunk, StorageClass rules) {
         return switch (placement.choose(chunk, rules)) {
             case Chosen chosen ->

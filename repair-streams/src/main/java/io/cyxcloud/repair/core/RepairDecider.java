@@ -1,28 +1,28 @@
 package io.cyxcloud.repair.core;
 
 import io.cyxcloud.events.chunk.ChunkLayout;
+import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.state.RepairRow;
-import io.cyxcloud.events.state.ShardHolder;
-import io.cyxcloud.events.state.ShardState;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.repair.core.RepairDecision.Idle;
+import io.cyxcloud.repair.core.RepairDecision.IdleReason;
 import io.cyxcloud.repair.core.RepairDecision.Send;
 import io.cyxcloud.repair.core.RepairDecision.Wait;
-import io.cyxcloud.repair.core.RepairDecision.IdleReason;
+
 import java.util.List;
 
 /**
- * Decides how to handle a chunk that has missing shards or shards to move. It is a pure function that runs a chain of checks, and the first check that applies decides.
- * 
+ * Decides how to handle a chunk that has missing shards or shards to move. It is a pure function
+ * that runs a chain of checks, and the first check that applies decides.
+ *
  * <p>Released and fully redundant chunks have no row and are never passed in.
  */
 public final class RepairDecider {
-    /**
- * Retry delay when all target nodes are busy. Some repairs will have ended by then.
- */
+    /** Retry delay when all target nodes are busy. Some repairs will have ended by then. */
     private static final long BUSY_RETRY_MS = 1_000;
 
     private final RepairLimits limits;
@@ -32,10 +32,11 @@ public final class RepairDecider {
     }
 
     /**
- * Returns the next action for the chunk.
- * @param row the row from {@link RepairFold}, with any expired command already removed
- * @param load the calling task's view of the in-flight repairs
- */
+     * Returns the next action for the chunk.
+     *
+     * @param row the row from {@link RepairFold}, with any expired command already removed
+     * @param load the calling task's view of the in-flight repairs
+     */
     public RepairDecision decide(
             ChunkId chunk, RepairRow row, RepairCluster cluster, TaskRepairLoad load, long nowMs) {
         ChunkLayout survey = row.layout();
@@ -57,7 +58,8 @@ public final class RepairDecider {
         List<Integer> wanted =
                 switch (urgency) {
                     case LAST, URGENT, SOON -> row.rebuildable();
-                    case PATIENT -> graceEndMs <= nowMs ? row.missing() : permanentlyMissing(row, cluster);
+                    case PATIENT ->
+                            graceEndMs <= nowMs ? row.missing() : permanentlyMissing(row, cluster);
                     case MOVE -> row.draining();
                 };
         if (wanted.isEmpty()) {
@@ -78,7 +80,8 @@ public final class RepairDecider {
                         urgency.rank() >= Urgency.PATIENT.rank());
         if (targets.isEmpty()) {
             return targetChooser.choose(wanted, row.failedNodes(), _ -> true, false).isEmpty()
-                    ? new Wait(IdleReason.NO_TARGET, nowMs + limits.noTargetMs(nowMs - row.sinceMs()))
+                    ? new Wait(
+                            IdleReason.NO_TARGET, nowMs + limits.noTargetMs(nowMs - row.sinceMs()))
                     : new Wait(IdleReason.NODE_BUDGET, nowMs + BUSY_RETRY_MS);
         }
         return new Send(
@@ -93,7 +96,10 @@ public final class RepairDecider {
 
     private static String reason(RepairRow row, RepairCluster cluster) {
         if (!row.missing().isEmpty()) {
-            return row.availableCount() + " of " + row.layout().scheme().totalShards() + " shards available";
+            return row.availableCount()
+                    + " of "
+                    + row.layout().scheme().totalShards()
+                    + " shards available";
         }
         boolean isReplaced =
                 row.layout().holders().stream()
@@ -112,9 +118,7 @@ public final class RepairDecider {
         return isDrained ? "on draining nodes only" : "rebalancing move";
     }
 
-    /**
- * Returns the missing shards that no returning node can bring back.
- */
+    /** Returns the missing shards that no returning node can bring back. */
     private static List<Integer> permanentlyMissing(RepairRow row, RepairCluster cluster) {
         return row.missing().stream()
                 .filter(index ->

@@ -2,61 +2,38 @@ package io.cyxcloud.repair.core;
 
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 
-/**
- * The next action for a chunk.
- */
+/** The next action for a chunk. */
 public sealed interface RepairDecision {
-    /**
- * Send a repair command.
- */
+    /** Send a repair command. */
     record Send(RepairScheduled command) implements RepairDecision {}
 
     /**
- * Do nothing yet.
- * @param untilMs when to decide again, Unix ms
- */
+     * Do nothing yet.
+     *
+     * @param untilMs when to decide again, Unix ms
+     */
     record Wait(IdleReason reason, long untilMs) implements RepairDecision {}
 
-    /**
- * Do nothing until the next event for the chunk.
- */
+    /** Do nothing until the next event for the chunk. */
     record Idle(IdleReason reason) implements RepairDecision {}
 
-    /**
- * The reason why no command is sent.
- */
+    /** The reason why no command is sent. */
     enum IdleReason {
-        /**
- * No shard is missing or needs to move.
- */
+        /** No shard is missing or needs to move. */
         HEALTHY,
-        /**
- * The available shards cannot be decoded. Only a returning node can help.
- */
+        /** The available shards cannot be decoded. Only a returning node can help. */
         LOST,
-        /**
- * A command is in flight and its lease has not expired.
- */
+        /** A command is in flight and its lease has not expired. */
         IN_FLIGHT,
-        /**
- * The backoff after the last attempt has not elapsed.
- */
+        /** The backoff after the last attempt has not elapsed. */
         BACKOFF,
-        /**
- * The failed nodes are still within their grace period.
- */
+        /** The failed nodes are still within their grace period. */
         GRACE,
-        /**
- * No node is eligible for any of the shards.
- */
+        /** No node is eligible for any of the shards. */
         NO_TARGET,
-        /**
- * All eligible nodes are at their repair limit.
- */
+        /** All eligible nodes are at their repair limit. */
         NODE_BUDGET,
-        /**
- * The repair budget is exhausted.
- */
+        /** The repair budget is exhausted. */
         BUDGET
     }
 }

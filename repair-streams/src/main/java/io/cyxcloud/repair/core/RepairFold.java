@@ -17,19 +17,21 @@ import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.state.RepairRow;
 import io.cyxcloud.events.value.NodeId;
-import java.util.ArrayList;
-import java.util.List;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
- * Folds chunk events and repair outcomes into a chunk's row. The row is null when nothing needs to be repaired or moved.
- * 
- * <p>A shard counts as rebuilt only through its node's acknowledgement, which arrives as a new chunk event. A repair outcome only ends the command.
+ * Folds chunk events and repair outcomes into a chunk's row. The row is null when nothing needs to
+ * be repaired or moved.
+ *
+ * <p>A shard counts as rebuilt only through its node's acknowledgement, which arrives as a new
+ * chunk event. A repair outcome only ends the command.
  */
 public final class RepairFold {
-    /**
- * Number of failed target nodes remembered per chunk.
- */
+    /** Number of failed target nodes remembered per chunk. */
     private static final int FAILED_NODES_MAX = 16;
 
     /** Tolerated between repair processes; also covers the longest wait for a target. */
@@ -38,9 +40,10 @@ public final class RepairFold {
     private RepairFold() {}
 
     /**
- * Applies a chunk event.
- * @param eventMs the event's timestamp, by the producer's clock
- */
+     * Applies a chunk event.
+     *
+     * @param eventMs the event's timestamp, by the producer's clock
+     */
     public static @Nullable RepairRow apply(
             @Nullable RepairRow row, ChunkEvent event, long eventMs, long nowMs) {
         return switch (event) {
@@ -53,14 +56,26 @@ public final class RepairFold {
                 if (degraded.missing().isEmpty()) {
                     yield null;
                 }
-                long sinceMs = Math.min(eventMs, nowMs); // a producer clock that is ahead must not delay the repair
+                long sinceMs =
+                        Math.min(
+                                eventMs,
+                                nowMs); // a producer clock that is ahead must not delay the repair
                 yield row == null
                         ? RepairRow.of(
-                                degraded.missing(), degraded.availableCount(), survey, sinceMs, nowMs)
+                                degraded.missing(),
+                                degraded.availableCount(),
+                                survey,
+                                sinceMs,
+                                nowMs)
                         : row.withHealth(
-                                degraded.missing(), degraded.availableCount(), survey, sinceMs, nowMs);
+                                degraded.missing(),
+                                degraded.availableCount(),
+                                survey,
+                                sinceMs,
+                                nowMs);
             }
-            case ShardsDraining drainEvent -> applyDraining(row, drainEvent, Math.min(eventMs, nowMs), nowMs);
+            case ShardsDraining drainEvent ->
+                    applyDraining(row, drainEvent, Math.min(eventMs, nowMs), nowMs);
             case ChunkLost _, QuorumSatisfied _, QuorumMissing _ -> row;
         };
     }
@@ -73,18 +88,23 @@ public final class RepairFold {
         }
         RepairRow before =
                 row == null
-                        ? RepairRow.of(List.of(), drainEvent.availableCount(), drainEvent.layout(), sinceMs, nowMs)
+                        ? RepairRow.of(
+                                List.of(),
+                                drainEvent.availableCount(),
+                                drainEvent.layout(),
+                                sinceMs,
+                                nowMs)
                         : row;
-        return before.withDraining(drainEvent.draining(), drainEvent.availableCount(), drainEvent.layout(), nowMs);
+        return before.withDraining(
+                drainEvent.draining(), drainEvent.availableCount(), drainEvent.layout(), nowMs);
     }
 
-    /**
- * Applies the outcome for one shard. Outcomes of earlier attempts are ignored.
- */
+    /** Applies the outcome for one shard. Outcomes of earlier attempts are ignored. */
     public static RepairRow apply(
             RepairRow row, RepairEvent event, RepairLimits limits, long nowMs) {
         return switch (event) {
-            case ShardRelocated moved -> applyOutcome(row, event, moved.to(), 0, false, limits, nowMs);
+            case ShardRelocated moved ->
+                    applyOutcome(row, event, moved.to(), 0, false, limits, nowMs);
             case RepairCancelled cancelled ->
                     applyOutcome(
                             row,
@@ -95,13 +115,16 @@ public final class RepairFold {
                             limits,
                             nowMs);
             case RepairFailed failed ->
-                    applyOutcome(row, event, failed.target(), failed.attempt(), true, limits, nowMs);
+                    applyOutcome(
+                            row, event, failed.target(), failed.attempt(), true, limits, nowMs);
         };
     }
 
     /**
- * Makes the row due now if it was written by a clock that was far ahead, and otherwise returns it unchanged. Its lease, backoff or grace period would delay the repair until that clock's time.
- */
+     * Makes the row due now if it was written by a clock that was far ahead, and otherwise returns
+     * it unchanged. Its lease, backoff or grace period would delay the repair until that clock's
+     * time.
+     */
     public static RepairRow withoutFutureTimes(RepairRow row, RepairLimits limits, long nowMs) {
         long waitMsMax =
                 Math.max(limits.graceMs(), Math.max(limits.leaseMs(), limits.backoffMsMax()));
@@ -123,8 +146,9 @@ public final class RepairFold {
     }
 
     /**
- * Ends the in-flight command after its lease expired. Targets without an outcome count as failed.
- */
+     * Ends the in-flight command after its lease expired. Targets without an outcome count as
+     * failed.
+     */
     public static RepairRow expireLease(RepairRow row, RepairLimits limits, long nowMs) {
         RepairScheduled command = row.inFlight();
         if (command == null) {
@@ -139,9 +163,7 @@ public final class RepairFold {
         return finishAttempt(row, failed, limits, nowMs);
     }
 
-    /**
- * Records the outcome for one shard. {@code attempt} is 0 if the event does not carry it.
- */
+    /** Records the outcome for one shard. {@code attempt} is 0 if the event does not carry it. */
     private static RepairRow applyOutcome(
             RepairRow row,
             RepairEvent event,
@@ -171,8 +193,10 @@ public final class RepairFold {
     }
 
     /**
- * Ends the attempt and starts a backoff. The backoff also follows a success, because the chunk would otherwise be rebuilt again before the nodes' acknowledgements arrive. It grows with each attempt that restores no shard, whatever the agent reported.
- */
+     * Ends the attempt and starts a backoff. The backoff also follows a success, because the chunk
+     * would otherwise be rebuilt again before the nodes' acknowledgements arrive. It grows with
+     * each attempt that restores no shard, whatever the agent reported.
+     */
     private static RepairRow finishAttempt(
             RepairRow row, List<NodeId> failed, RepairLimits limits, long nowMs) {
         long backoffEndMs = nowMs + limits.backoffMsAfter(row.attempts());

@@ -1,13 +1,16 @@
 package io.cyxcloud.repair.core;
 
 import io.cyxcloud.events.chunk.ChunkLayout;
+import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.ShardTarget;
-import io.cyxcloud.events.state.ShardHolder;
-import io.cyxcloud.events.state.ShardState;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,12 +18,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks in-flight repairs and checks whether another one fits the budget. Not thread-safe: callers must hold this object's lock while they decide and begin a repair.
- * 
- * <p>All tasks of a process share one instance, but each task knows only its own chunks. The instance records the urgency at which each task was last blocked, so that no task takes capacity that a more urgent chunk is waiting for.
+ * Tracks in-flight repairs and checks whether another one fits the budget. Not thread-safe: callers
+ * must hold this object's lock while they decide and begin a repair.
+ *
+ * <p>All tasks of a process share one instance, but each task knows only its own chunks. The
+ * instance records the urgency at which each task was last blocked, so that no task takes capacity
+ * that a more urgent chunk is waiting for.
  */
 public final class RepairLoad {
     private final RepairBudget budget;
@@ -33,31 +38,32 @@ public final class RepairLoad {
     private long bytes;
 
     /**
- * The budget reserved by one in-flight repair.
- * @param inboundBytes bytes that each datacenter receives from others
- */
+     * The budget reserved by one in-flight repair.
+     *
+     * @param inboundBytes bytes that each datacenter receives from others
+     */
     private record Reservation(
-            List<ShardTarget> targets, long shardBytes, long bytes, Map<String, Long> inboundBytes) {}
+            List<ShardTarget> targets,
+            long shardBytes,
+            long bytes,
+            Map<String, Long> inboundBytes) {}
 
     /**
- * Creates a tracker with no repairs in flight.
- * @param throttle supplies the throttle that protects gateway reads; called for each decision
- */
+     * Creates a tracker with no repairs in flight.
+     *
+     * @param throttle supplies the throttle that protects gateway reads; called for each decision
+     */
     public RepairLoad(RepairBudget budget, Supplier<BackgroundThrottle> throttle) {
         this.budget = budget;
         this.throttle = throttle;
     }
 
-    /**
- * Creates an unthrottled tracker.
- */
+    /** Creates an unthrottled tracker. */
     public RepairLoad(RepairBudget budget) {
         this(budget, () -> BackgroundThrottle.FULL);
     }
 
-    /**
- * Returns whether the process-wide budget allows the task to repair these shards.
- */
+    /** Returns whether the process-wide budget allows the task to repair these shards. */
     boolean hasCapacity(
             TaskRepairLoad task,
             Urgency urgency,
@@ -72,15 +78,16 @@ public final class RepairLoad {
         return hasPriority && hasCapacity(urgency, survey, shards, nowMs);
     }
 
-    private boolean hasCapacity(Urgency urgency, ChunkLayout survey, List<Integer> shards, long nowMs) {
+    private boolean hasCapacity(
+            Urgency urgency, ChunkLayout survey, List<Integer> shards, long nowMs) {
         return repairs.size() < budget.repairsMax(urgency, throttle.get(), nowMs)
                 && (repairs.isEmpty()
                         || bytes + bytesOf(survey, shards) <= budget.bytesMax(urgency));
     }
 
     /**
- * Records the urgency of the task's chunk that is waiting for budget, or null if none is known.
- */
+     * Records the urgency of the task's chunk that is waiting for budget, or null if none is known.
+     */
     void setBlocked(TaskRepairLoad task, @Nullable Urgency urgency) {
         if (urgency == null) {
             blockedByTask.remove(task);
@@ -90,8 +97,9 @@ public final class RepairLoad {
     }
 
     /**
- * Returns a predicate for nodes that can accept another shard and whose datacenter can receive its source shards. It caches per datacenter, so use it for one decision on one thread.
- */
+     * Returns a predicate for nodes that can accept another shard and whose datacenter can receive
+     * its source shards. It caches per datacenter, so use it for one decision on one thread.
+     */
     Predicate<NodeId> nodesWithCapacity(
             Urgency urgency, ChunkLayout survey, List<Integer> shards, RepairCluster cluster) {
         Map<String, Boolean> links = new HashMap<>();
@@ -135,26 +143,28 @@ public final class RepairLoad {
                                         Collectors.toMap(
                                                 there -> there,
                                                 there ->
-                                                        inboundBytes(there, survey, shards, cluster))));
+                                                        inboundBytes(
+                                                                there, survey, shards, cluster))));
         repairs.put(chunk, reservation);
         bytes += reservation.bytes();
-        reservation.inboundBytes().forEach((there, more) -> bytesByDatacenter.merge(there, more, Long::sum));
+        reservation
+                .inboundBytes()
+                .forEach((there, more) -> bytesByDatacenter.merge(there, more, Long::sum));
         for (ShardTarget target : targets) {
             countByNode.merge(target.node(), 1, Integer::sum);
             bytesByNode.merge(target.node(), reservation.shardBytes(), Long::sum);
         }
     }
 
-    /**
- * Releases the chunk's reservation, if it has one.
- */
+    /** Releases the chunk's reservation, if it has one. */
     void end(ChunkId chunk) {
         Reservation reservation = repairs.remove(chunk);
         if (reservation == null) {
             return;
         }
         bytes -= reservation.bytes();
-        reservation.inboundBytes()
+        reservation
+                .inboundBytes()
                 .forEach((there, less) ->
                         bytesByDatacenter.compute(
                                 there, (_, sum) -> sum == null || sum <= less ? null : sum - less));
@@ -168,16 +178,12 @@ public final class RepairLoad {
         }
     }
 
-    /**
- * Returns the number of repairs in flight.
- */
+    /** Returns the number of repairs in flight. */
     public int count() {
         return repairs.size();
     }
 
-    /**
- * Returns the bytes read from other datacenters, assuming that local shards are read first.
- */
+    /** Returns the bytes read from other datacenters, assuming that local shards are read first. */
     private static long inboundBytes(
             String datacenter, ChunkLayout survey, List<Integer> shards, RepairCluster cluster) {
         Set<Integer> there =
@@ -191,9 +197,7 @@ public final class RepairLoad {
         return (long) survey.shardSizeBytes() * Math.max(0, read - there.size());
     }
 
-    /**
- * Returns the bytes read and written, assuming that no other shard is missing.
- */
+    /** Returns the bytes read and written, assuming that no other shard is missing. */
     private static long bytesOf(ChunkLayout survey, List<Integer> shards) {
         return (long) survey.shardSizeBytes()
                 * (survey.scheme().shardsRead(shards) + shards.size());

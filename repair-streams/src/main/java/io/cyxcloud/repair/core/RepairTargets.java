@@ -1,13 +1,16 @@
 package io.cyxcloud.repair.core;
 
 import io.cyxcloud.events.chunk.ChunkLayout;
+import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.repair.ShardTarget;
-import io.cyxcloud.events.state.ShardHolder;
-import io.cyxcloud.events.state.ShardState;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.StorageClass;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -20,13 +23,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the target nodes for the shards of one chunk. It prefers the replacement that an operator named for the shard's node, then the original node if it is alive and writable, then placement's choice. It never puts two shards on one node, exceeds the storage class's datacenter limit, or leaves the chunk's region. Racks with fewer shards of the chunk come first.
- * 
- * <p>Each shard index is counted on one of its copies. A node with only a spare copy, such as one that returned after its shard was rebuilt, is used when no other node is eligible. A node whose copy is being deleted is excluded until it confirms the deletion, because it might delete the new shard.
- * 
+ * Chooses the target nodes for the shards of one chunk. It prefers the replacement that an operator
+ * named for the shard's node, then the original node if it is alive and writable, then placement's
+ * choice. It never puts two shards on one node, exceeds the storage class's datacenter limit, or
+ * leaves the chunk's region. Racks with fewer shards of the chunk come first.
+ *
+ * <p>Each shard index is counted on one of its copies. A node with only a spare copy, such as one
+ * that returned after its shard was rebuilt, is used when no other node is eligible. A node whose
+ * copy is being deleted is excluded until it confirms the deletion, because it might delete the new
+ * shard.
+ *
  * <p>An instance is valid for one non-empty choice. Not thread-safe.
  */
 final class RepairTargets {
@@ -42,10 +50,12 @@ final class RepairTargets {
     private @Nullable List<NodeInfo> preferred;
 
     /**
- * Counts the existing copies.
- * @param wanted shards that are missing, or that must move and so do not count on their current node; all others are available or being written
- * @param isMove true if the wanted shards must move, false if they are missing
- */
+     * Counts the existing copies.
+     *
+     * @param wanted shards that are missing, or that must move and so do not count on their current
+     *     node; all others are available or being written
+     * @param isMove true if the wanted shards must move, false if they are missing
+     */
     private RepairTargets(
             ChunkId chunk,
             ChunkLayout survey,
@@ -74,25 +84,19 @@ final class RepairTargets {
         spare.removeAll(occupied);
     }
 
-    /**
- * Returns a chooser for shards that have no available copy.
- */
+    /** Returns a chooser for shards that have no available copy. */
     static RepairTargets ofMissing(
             ChunkId chunk, ChunkLayout survey, List<Integer> missing, RepairCluster cluster) {
         return new RepairTargets(chunk, survey, missing, false, cluster);
     }
 
-    /**
- * Returns a chooser for shards that must move off their nodes.
- */
+    /** Returns a chooser for shards that must move off their nodes. */
     static RepairTargets ofMoving(
             ChunkId chunk, ChunkLayout survey, List<Integer> moving, RepairCluster cluster) {
         return new RepairTargets(chunk, survey, moving, true, cluster);
     }
 
-    /**
- * Returns the nodes that store each index or, if there are none, the nodes assigned to it.
- */
+    /** Returns the nodes that store each index or, if there are none, the nodes assigned to it. */
     private Map<Integer, List<NodeInfo>> copies(List<ShardHolder> holders, Set<Integer> missing) {
         Map<Integer, List<NodeInfo>> copies = new TreeMap<>();
         Map<Integer, List<NodeInfo>> awaited = new TreeMap<>();
@@ -113,8 +117,9 @@ final class RepairTargets {
     }
 
     /**
- * Counts an index on one of its nodes, preferring an unoccupied node in the emptiest datacenter.
- */
+     * Counts an index on one of its nodes, preferring an unoccupied node in the emptiest
+     * datacenter.
+     */
     private void count(List<NodeInfo> nodes) {
         nodes.stream()
                 .min(
@@ -124,11 +129,13 @@ final class RepairTargets {
     }
 
     /**
- * Returns a target for each shard that has an eligible node.
- * @param avoided nodes that failed recently; used only if there is no other
- * @param hasCapacity tests whether a node can accept a shard now
- * @param waitForSuccessor whether a shard waits for a busy replacement node instead of going elsewhere
- */
+     * Returns a target for each shard that has an eligible node.
+     *
+     * @param avoided nodes that failed recently; used only if there is no other
+     * @param hasCapacity tests whether a node can accept a shard now
+     * @param waitForSuccessor whether a shard waits for a busy replacement node instead of going
+     *     elsewhere
+     */
     List<ShardTarget> choose(
             List<Integer> indexes,
             Collection<NodeId> avoided,
@@ -179,18 +186,14 @@ final class RepairTargets {
         targets.put(index, node.id());
     }
 
-    /**
- * Returns the replacements of the nodes that stored the shard.
- */
+    /** Returns the replacements of the nodes that stored the shard. */
     private Stream<NodeInfo> successors(int index) {
         return survey.holders().stream()
                 .filter(holder -> holder.index() == index && isStored(holder))
                 .flatMap(holder -> cluster.successor(holder.node()).stream());
     }
 
-    /**
- * Returns the nodes that held the shard or were assigned to it.
- */
+    /** Returns the nodes that held the shard or were assigned to it. */
     private Stream<NodeInfo> previousHolders(int index) {
         return survey.holders().stream()
                 .filter(holder -> holder.index() == index)
@@ -237,9 +240,7 @@ final class RepairTargets {
         return countByRack.getOrDefault(node.location().toString(), 0);
     }
 
-    /**
- * Counts one shard on the node. A node with the only copies of two shards is counted twice.
- */
+    /** Counts one shard on the node. A node with the only copies of two shards is counted twice. */
     private void occupy(NodeInfo node) {
         occupied.add(node.id());
         countByDatacenter.merge(node.location().datacenter(), 1, Integer::sum);

@@ -4,13 +4,16 @@ import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * One task's part of the process-wide {@link RepairLoad}: the repairs that it began, and the highest urgency that was blocked in its last round. Not thread-safe: callers must hold the load's lock.
+ * One task's part of the process-wide {@link RepairLoad}: the repairs that it began, and the
+ * highest urgency that was blocked in its last round. Not thread-safe: callers must hold the load's
+ * lock.
  */
 public final class TaskRepairLoad {
     private final RepairLoad load;
@@ -21,30 +24,27 @@ public final class TaskRepairLoad {
     }
 
     /**
- * Returns whether the budget has capacity and no other task is waiting with a more urgent chunk.
- */
+     * Returns whether the budget has capacity and no other task is waiting with a more urgent
+     * chunk.
+     */
     boolean hasCapacity(Urgency urgency, ChunkLayout survey, List<Integer> shards, long nowMs) {
         return load.hasCapacity(this, urgency, survey, shards, nowMs);
     }
 
-    /**
- * Returns a predicate for nodes that can accept another shard. Valid for one decision.
- */
+    /** Returns a predicate for nodes that can accept another shard. Valid for one decision. */
     Predicate<NodeId> nodesWithCapacity(
             Urgency urgency, ChunkLayout survey, List<Integer> shards, RepairCluster cluster) {
         return load.nodesWithCapacity(urgency, survey, shards, cluster);
     }
 
     /**
- * Starts a pass over the due chunks, most urgent first, and clears the task's blocked state.
- */
+     * Starts a pass over the due chunks, most urgent first, and clears the task's blocked state.
+     */
     public void beginRound() {
         load.setBlocked(this, null);
     }
 
-    /**
- * Records that the round ended because the budget had no capacity for this urgency.
- */
+    /** Records that the round ended because the budget had no capacity for this urgency. */
     public void setBlocked(Urgency urgency) {
         load.setBlocked(this, urgency);
     }
@@ -54,9 +54,7 @@ public final class TaskRepairLoad {
         leaseEndMsByChunk.put(command.shard().chunk(), command.leaseEndMs());
     }
 
-    /**
- * Ends the chunk's repair and returns whether one was in flight.
- */
+    /** Ends the chunk's repair and returns whether one was in flight. */
     public boolean end(ChunkId chunk) {
         if (leaseEndMsByChunk.remove(chunk) == null) {
             return false;
@@ -65,9 +63,7 @@ public final class TaskRepairLoad {
         return true;
     }
 
-    /**
- * Returns the chunks whose command lease has expired.
- */
+    /** Returns the chunks whose command lease has expired. */
     public List<ChunkId> overdue(long nowMs) {
         return leaseEndMsByChunk.entrySet().stream()
                 .filter(lease -> lease.getValue() <= nowMs)
@@ -75,9 +71,7 @@ public final class TaskRepairLoad {
                 .toList();
     }
 
-    /**
- * Releases all of the task's reservations when the task migrates.
- */
+    /** Releases all of the task's reservations when the task migrates. */
     public void endAll() {
         leaseEndMsByChunk.keySet().forEach(load::end);
         leaseEndMsByChunk.clear();

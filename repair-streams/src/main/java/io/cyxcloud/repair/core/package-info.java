@@ -1,4 +1,4 @@
-/** What is repaired when: pure functions. */
+/** Decides which chunks to repair, when, and on which nodes. Pure. */
 @NullMarked
 package io.cyxcloud.repair.core;
 

@@ -15,19 +15,15 @@ import io.cyxcloud.repair.core.RepairCluster;
 import io.cyxcloud.repair.core.RepairDecider;
 import io.cyxcloud.repair.core.RepairDecision;
 import io.cyxcloud.repair.core.RepairDecision.Idle;
+import io.cyxcloud.repair.core.RepairDecision.IdleReason;
 import io.cyxcloud.repair.core.RepairDecision.Send;
 import io.cyxcloud.repair.core.RepairDecision.Wait;
-import io.cyxcloud.repair.core.RepairDecision.IdleReason;
 import io.cyxcloud.repair.core.RepairFold;
 import io.cyxcloud.repair.core.RepairLimits;
 import io.cyxcloud.repair.core.RepairLoad;
 import io.cyxcloud.repair.core.TaskRepairLoad;
 import io.cyxcloud.repair.core.Urgency;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.IntSupplier;
-import java.util.function.Supplier;
+
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.processor.PunctuationType;
 import org.apache.kafka.streams.processor.api.Processor;
@@ -39,22 +35,26 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
 /**
- * Folds the chunk events and repair outcomes of one partition. On each tick, and whenever a repair ends, it decides on the due chunks, most urgent first. The repair load is shared with the process's other tasks.
+ * Folds the chunk events and repair outcomes of one partition. On each tick, and whenever a repair
+ * ends, it decides on the due chunks, most urgent first. The repair load is shared with the
+ * process's other tasks.
  */
 final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]> {
     private static final Logger LOG = LoggerFactory.getLogger(RepairProcessor.class);
     private static final AvroCodec<RepairCommand> COMMAND = AvroCodec.strict(RepairCommand.class);
     private static final Duration TICK = Duration.ofMillis(250);
 
-    /**
- * Limit per urgency. A decision takes about 20 us.
- */
+    /** Limit per urgency. A decision takes about 20 us. */
     private static final int DECISIONS_PER_TICK_MAX = 500;
 
-    /**
- * One repair replaces the one that ended, but some candidates have to wait for a node.
- */
+    /** One repair replaces the one that ended, but some candidates have to wait for a node. */
     private static final int DECISIONS_PER_COMPLETION_MAX = 20;
 
     private final RepairLimits limits;
@@ -90,7 +90,8 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         context = taskContext;
         table = new RepairTable(store);
         cluster = RepairCluster.over(map.get());
-        releaseReservations(); // the same instance is initialized again after an aborted transaction
+        releaseReservations(); // the same instance is initialized again after an aborted
+                               // transaction
         table.forEach((chunk, row) -> resume(chunk, row, taskContext.currentSystemTimeMs()));
         var _ = taskContext.schedule(TICK, PunctuationType.WALL_CLOCK_TIME, this::tick);
     }
@@ -121,9 +122,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         }
     }
 
-    /**
- * Skips a foreign record. Throws on a record from a newer version, which stops this task.
- */
+    /** Skips a foreign record. Throws on a record from a newer version, which stops this task. */
     private static <T> Optional<T> read(
             RecordDecoder<T> decoder, Record<byte[], byte[]> record, RecordMetadata at) {
         return decoder.read(
@@ -143,9 +142,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         }
     }
 
-    /**
- * Releases the task's budget reservations, because its repairs migrate with it.
- */
+    /** Releases the task's budget reservations, because its repairs migrate with it. */
     @Override
     public void close() {
         releaseReservations();
@@ -176,8 +173,9 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     }
 
     /**
- * Decides on due chunks until the budget is exhausted, at most {@code decisionsMax} per urgency.
- */
+     * Decides on due chunks until the budget is exhausted, at most {@code decisionsMax} per
+     * urgency.
+     */
     private void scheduleDue(long nowMs, int decisionsMax) {
         budgetFreed = false;
         synchronized (load) {
@@ -210,8 +208,8 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     }
 
     /**
- * Decides on a chunk and applies the decision. Returns true if the chunk must wait for budget.
- */
+     * Decides on a chunk and applies the decision. Returns true if the chunk must wait for budget.
+     */
     private boolean decideAndApply(ChunkId chunk, long nowMs) {
         RepairRow row = table.find(chunk);
         if (row == null) {

@@ -6,20 +6,23 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.repair.core.Urgency;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.UUID;
-import java.util.function.BiConsumer;
+
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+
 /**
- * The repair store of one partition. It has a row for each chunk that is degraded or has shards to move, and an index of due times by urgency. Used only by the task's thread.
- * 
+ * The repair store of one partition. It has a row for each chunk that is degraded or has shards to
+ * move, and an index of due times by urgency. Used only by the task's thread.
+ *
  * <pre>
  * 'c' stream(16) chunk(4)                             repair row
  * 'd' urgency(1) dueMs(8) stream(16) chunk(4)         empty value
@@ -34,8 +37,8 @@ final class RepairTable {
     private final KeyValueStore<Bytes, byte[]> store;
 
     /**
- * Per urgency rank, a time before which nothing is due. Scans start there to skip tombstones.
- */
+     * Per urgency rank, a time before which nothing is due. Scans start there to skip tombstones.
+     */
     private final long[] dueFromMs = new long[Urgency.values().length];
 
     RepairTable(KeyValueStore<Bytes, byte[]> store) {
@@ -48,8 +51,8 @@ final class RepairTable {
     }
 
     /**
- * Writes the changes to the row and its due index entry. A null row means that it is absent.
- */
+     * Writes the changes to the row and its due index entry. A null row means that it is absent.
+     */
     void replace(ChunkId chunk, @Nullable RepairRow before, @Nullable RepairRow after) {
         Bytes dueBefore = before == null ? null : dueKey(chunk, before);
         Bytes dueAfter = after == null ? null : dueKey(chunk, after);
@@ -70,8 +73,8 @@ final class RepairTable {
     }
 
     /**
- * Returns up to {@code countMax} chunks that are due at the given time, longest overdue first.
- */
+     * Returns up to {@code countMax} chunks that are due at the given time, longest overdue first.
+     */
     List<ChunkId> due(Urgency urgency, long nowMs, int countMax) {
         List<ChunkId> due = new ArrayList<>();
         int rank = urgency.rank();

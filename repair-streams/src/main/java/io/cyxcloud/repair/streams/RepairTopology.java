@@ -8,11 +8,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.repair.core.RepairLimits;
 import io.cyxcloud.repair.core.RepairLoad;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.IntSupplier;
-import java.util.function.Supplier;
+
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.Serdes;
@@ -20,6 +16,12 @@ import org.apache.kafka.streams.AutoOffsetReset;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.processor.StreamPartitioner;
 import org.apache.kafka.streams.state.Stores;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * The Kafka Streams topology of {@code cyx-repair}.
@@ -39,11 +41,12 @@ public final class RepairTopology {
     private RepairTopology() {}
 
     /**
- * Builds the topology.
- * @param load the process's in-flight repairs, shared by all of its tasks
- * @param map supplies the latest cluster map
- * @param partitionCount supplies the partition count of each of the three topics
- */
+     * Builds the topology.
+     *
+     * @param load the process's in-flight repairs, shared by all of its tasks
+     * @param map supplies the latest cluster map
+     * @param partitionCount supplies the partition count of each of the three topics
+     */
     public static Topology build(
             RepairLimits limits,
             RepairLoad load,

@@ -1,6 +1,5 @@
 package io.cyxcloud.repair.streams;
 
-import java.util.Map;
 import org.apache.kafka.streams.state.RocksDBConfigSetter;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -10,8 +9,12 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.WriteBufferManager;
 
+import java.util.Map;
+
 /**
- * Gives the repair stores of all partitions one small, shared memory budget. The stores hold only outstanding repairs. They are queried for every stored shard, and Bloom filters serve those lookups.
+ * Gives the repair stores of all partitions one small, shared memory budget. The stores hold only
+ * outstanding repairs. They are queried for every stored shard, and Bloom filters serve those
+ * lookups.
  */
 public final class SmallRocksDb implements RocksDBConfigSetter {
     static {
@@ -43,9 +46,7 @@ public final class SmallRocksDb implements RocksDBConfigSetter {
         options.setAllowFAllocate(false); // 4 MiB per manifest would use up a full disk's reserve
     }
 
-    /**
- * Does nothing, because the cache and write buffers are shared for the life of the process.
- */
+    /** Does nothing, because the cache and write buffers are shared for the life of the process. */
     @Override
     public void close(String storeName, Options options) {}
 }

@@ -1,4 +1,4 @@
-/** The repair decider as a Kafka Streams application. */
+/** Runs the repair decider as a Kafka Streams topology. */
 @NullMarked
 package io.cyxcloud.repair.streams;
 

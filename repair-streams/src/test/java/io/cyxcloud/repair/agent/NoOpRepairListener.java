@@ -2,9 +2,7 @@ package io.cyxcloud.repair.agent;
 
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 
-/**
- * A listener that ignores all calls.
- */
+/** A listener that ignores all calls. */
 record NoOpRepairListener() implements RepairListener {
     @Override
     public void onStarted(RepairScheduled command) {}

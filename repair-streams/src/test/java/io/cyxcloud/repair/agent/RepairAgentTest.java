@@ -15,9 +15,18 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.ingest.ChunkDirectory;
-import io.cyxcloud.ingest.ChunkTarget;
-import io.cyxcloud.ingest.ShardRebuilder;
+import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.api.ChunkTarget;
+import io.cyxcloud.ingest.api.ShardRebuilder;
+
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.MockConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,25 +37,17 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.MockConsumer;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Test;
 
 class RepairAgentTest {
-    private static final AvroCodec<RepairCommand> COMMAND = AvroCodec.forEvents(RepairCommand.class);
+    private static final AvroCodec<RepairCommand> COMMAND =
+            AvroCodec.forEvents(RepairCommand.class);
     private static final TopicPartition PARTITION =
             new TopicPartition(Topics.REPAIR_COMMANDS.name(), 0);
     private static final Duration MAX = Duration.ofSeconds(30);
 
     private final AtomicInteger outcomeCount = new AtomicInteger();
 
-    /**
- * The first poll fails, and so does the first outcome append.
- */
+    /** The first poll fails, and so does the first outcome append. */
     @Test
     void continuesAfterPollAndAppendFailures() {
         MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("earliest");
@@ -56,9 +57,11 @@ class RepairAgentTest {
             consumer.rebalance(List.of(PARTITION));
             addCommand(consumer, 0);
         });
-        consumer.schedulePollTask(() -> addCommand(consumer, 0)); // a real broker would redeliver the record
+        consumer.schedulePollTask(
+                () -> addCommand(consumer, 0)); // a real broker would redeliver the record
         RepairExecutor work =
-                new RepairExecutor(new NoChunk(_ -> {}), never(), new Outcomes(1), new NoOpRepairListener());
+                new RepairExecutor(
+                        new NoChunk(_ -> {}), never(), new Outcomes(1), new NoOpRepairListener());
         try (RepairAgent _ = new RepairAgent(consumer, work, 4)) {
             Awaitility.await().atMost(MAX).until(() -> committed(consumer) == 1);
         }
@@ -66,9 +69,7 @@ class RepairAgentTest {
         assertThat(consumer.closed()).isTrue();
     }
 
-    /**
- * The first command ends last. A concurrency of two lets the others overtake it.
- */
+    /** The first command ends last. A concurrency of two lets the others overtake it. */
     @Test
     void slowRepairBlocksCommitsButNotOtherRepairs() {
         MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("earliest");
@@ -87,7 +88,8 @@ class RepairAgentTest {
                         committedBefore.add(committed(consumer));
                     }
                 });
-        RepairExecutor work = new RepairExecutor(chunks, never(), new Outcomes(0), new NoOpRepairListener());
+        RepairExecutor work =
+                new RepairExecutor(chunks, never(), new Outcomes(0), new NoOpRepairListener());
         try (RepairAgent _ = new RepairAgent(consumer, work, 2)) {
             Awaitility.await().atMost(MAX).until(() -> committed(consumer) == 4);
         }
@@ -122,9 +124,7 @@ class RepairAgentTest {
     private final class Outcomes implements RepairExecutor.OutcomeLog {
         private final int failureCount;
 
-        /**
- * Fails the given number of initial appends.
- */
+        /** Fails the given number of initial appends. */
         Outcomes(int failureCount) {
             this.failureCount = failureCount;
         }
@@ -145,9 +145,7 @@ class RepairAgentTest {
     private static final class NoChunk implements ChunkDirectory {
         private final IntConsumer onLookup;
 
-        /**
- * Passes the chunk index of each lookup to the callback.
- */
+        /** Passes the chunk index of each lookup to the callback. */
         NoChunk(IntConsumer onLookup) {
             this.onLookup = onLookup;
         }

@@ -24,22 +24,24 @@ import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.ingest.ChunkDirectory;
-import io.cyxcloud.ingest.ChunkTarget;
-import io.cyxcloud.ingest.IngestException;
-import io.cyxcloud.ingest.ShardRebuilder;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome.HashMismatch;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome.Failed;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome.Rebuilt;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome.Intact;
+import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.api.ChunkTarget;
+import io.cyxcloud.ingest.api.ShardRebuilder;
+import io.cyxcloud.ingest.api.ShardRebuilder.Outcome;
+import io.cyxcloud.ingest.api.ShardRebuilder.Outcome.Failed;
+import io.cyxcloud.ingest.api.ShardRebuilder.Outcome.HashMismatch;
+import io.cyxcloud.ingest.api.ShardRebuilder.Outcome.Intact;
+import io.cyxcloud.ingest.api.ShardRebuilder.Outcome.Rebuilt;
+import io.cyxcloud.ingest.error.IngestException;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Test;
 
 class RepairExecutorTest {
     private static final ShardId SHARD =
@@ -129,7 +131,8 @@ class RepairExecutorTest {
                 NODE.id());
         assertThat(outcomes.subList(0, 3))
                 .extracting(outcome -> ((RepairFailed) outcome).reason())
-                .containsExactly("9 of 14", "disk full", "the target node is not in the cluster map");
+                .containsExactly(
+                        "9 of 14", "disk full", "the target node is not in the cluster map");
         assertThat(outcomes.subList(0, 3))
                 .extracting(outcome -> ((RepairFailed) outcome).attempt())
                 .containsOnly(2);

@@ -1,16 +1,17 @@
 package io.cyxcloud.repair.balance;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
 import io.cyxcloud.events.chunk.ShardLocation;
+import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.query.HeldShard;
 import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
-import io.cyxcloud.events.state.ShardState;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeEndpoint;
@@ -21,11 +22,15 @@ import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.placement.core.placement.Placement;
-import io.cyxcloud.placement.core.placement.PlacementChoice.Chosen;
+import io.cyxcloud.placement.selection.core.Placement;
+import io.cyxcloud.placement.selection.core.PlacementChoice.Chosen;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
 import io.cyxcloud.repair.core.balance.ClusterBalance;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,11 +40,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 
 /**
- * Runs the rebalancer against simulated nodes with COMPACT chunks, which execute or ignore its moves.
+ * Runs the rebalancer against simulated nodes with COMPACT chunks, which execute or ignore its
+ * moves.
  */
 class RebalancerTest {
     private static final StorageClass RULES = StorageClass.COMPACT;
@@ -191,16 +195,12 @@ class RebalancerTest {
         return requireNonNull(chunks.get(chunk));
     }
 
-    /**
- * Puts shard 1 of the chunk on the node that holds shard 0.
- */
+    /** Puts shard 1 of the chunk on the node that holds shard 0. */
     private void shareANode(ChunkId chunk) {
         places(chunk).put(1, requireNonNull(places(chunk).get(0)));
     }
 
-    /**
- * Applies the moves and checks the placement rules.
- */
+    /** Applies the moves and checks the placement rules. */
     private void applyMoves(List<ShardMoveRequested> orders) {
         for (ShardMoveRequested order : orders) {
             Map<Integer, NodeId> places = places(order.chunk());

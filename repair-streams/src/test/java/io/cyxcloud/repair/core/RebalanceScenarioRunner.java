@@ -1,11 +1,14 @@
 package io.cyxcloud.repair.core;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
+import io.cyxcloud.events.value.AdminState;
+import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeEndpoint;
@@ -13,8 +16,6 @@ import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
-import io.cyxcloud.events.value.AdminState;
-import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.repair.core.RepairScenario.Step;
@@ -26,6 +27,9 @@ import io.cyxcloud.repair.core.balance.RebalanceDecision;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Move;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Stay;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -34,10 +38,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a scenario about one chunk and node utilization. {@code expect} calls the real decider, and every move is also checked against the placement rules.
+ * Runs a scenario about one chunk and node utilization. {@code expect} calls the real decider, and
+ * every move is also checked against the placement rules.
  */
 final class RebalanceScenarioRunner {
     private static final ChunkId CHUNK = new ChunkId(new StreamId(new UUID(7, 9)), 0);
@@ -101,7 +105,9 @@ final class RebalanceScenarioRunner {
             case "link" -> // the same for the link between two datacenters
                     rateLimiter.consume(
                             outside(step.word(0)), outside(step.word(1)), BYTES_PER_HOUR / 50);
-            case "at" -> rateLimiter.advance(RepairScenario.timeMs(step.word(0)), BackgroundThrottle.FULL);
+            case "at" ->
+                    rateLimiter.advance(
+                            RepairScenario.timeMs(step.word(0)), BackgroundThrottle.FULL);
             case "pace" -> // advances time with the rate limit throttled to a percentage
                     rateLimiter.advance(
                             RepairScenario.timeMs(step.word(2)),
@@ -116,9 +122,7 @@ final class RebalanceScenarioRunner {
         rateLimiter.consume(node, outside(node.location().datacenter()), BYTES_PER_HOUR / 50);
     }
 
-    /**
- * Returns a node in the datacenter that is not in the cluster map.
- */
+    /** Returns a node in the datacenter that is not in the cluster map. */
     private static NodeInfo outside(String datacenter) {
         return new NodeInfo(
                 new NodeId("outside-" + datacenter),
@@ -177,7 +181,9 @@ final class RebalanceScenarioRunner {
         for (String name : names) {
             NodeInfo old = node(new NodeId(name));
             AdminState order =
-                    health == NodeHealth.DRAINING ? new AdminState(AdminStateKind.DRAIN, 1, 1, 0) : null;
+                    health == NodeHealth.DRAINING
+                            ? new AdminState(AdminStateKind.DRAIN, 1, 1, 0)
+                            : null;
             nodes.put(
                     old.id(),
                     new NodeInfo(
@@ -216,8 +222,8 @@ final class RebalanceScenarioRunner {
     }
 
     /**
- * Places shards round-robin across datacenters (1-1 2-1 3-1 4-1 1-2 ...), as the class allows.
- */
+     * Places shards round-robin across datacenters (1-1 2-1 3-1 4-1 1-2 ...), as the class allows.
+     */
     private void placed() {
         if (!shards.isEmpty()) {
             return;

@@ -2,13 +2,12 @@ package io.cyxcloud.repair.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/**
- * Runs the scenarios in {@code rebalance.txt}.
- */
+import java.util.stream.Stream;
+
+/** Runs the scenarios in {@code rebalance.txt}. */
 class RebalanceScenarioTest {
     @TestFactory
     Stream<DynamicTest> scenarios() {
@@ -17,6 +16,7 @@ class RebalanceScenarioTest {
         return scenarios.stream()
                 .map(scenario ->
                         DynamicTest.dynamicTest(
-                                scenario.name(), () -> new RebalanceScenarioRunner().run(scenario)));
+                                scenario.name(),
+                                () -> new RebalanceScenarioRunner().run(scenario)));
     }
 }

@@ -8,21 +8,22 @@ import io.cyxcloud.events.state.RepairRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StreamId;
-import java.util.Arrays;
-import java.util.List;
-import java.util.UUID;
+
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the start of the grace period. The scenario files cover the rest of the fold.
- */
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+
+/** Tests the start of the grace period. The scenario files cover the rest of the fold. */
 class RepairFoldTest {
     private static final ChunkId CHUNK = new ChunkId(new StreamId(new UUID(1, 2)), 0);
     private static final ChunkLayout SURVEY =
             new ChunkLayout("STANDARD", RedundancyScheme.RS_10_4, 100, List.of());
 
-    private static RepairRow applyDegraded(@Nullable RepairRow row, long eventMs, long nowMs, int... gone) {
+    private static RepairRow applyDegraded(
+            @Nullable RepairRow row, long eventMs, long nowMs, int... gone) {
         List<Integer> missing = Arrays.stream(gone).boxed().toList();
         RepairRow after =
                 RepairFold.apply(

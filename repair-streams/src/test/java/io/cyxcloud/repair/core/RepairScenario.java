@@ -26,9 +26,7 @@ import java.util.List;
  * a {@code #} is a comment.
  */
 record RepairScenario(String file, int line, String name, List<Step> steps) {
-    /**
- * One line of a scenario: a verb and its arguments.
- */
+    /** One line of a scenario: a verb and its arguments. */
     record Step(int line, String verb, List<String> words) {
         String word(int index) {
             if (index >= words.size()) {
@@ -68,9 +66,7 @@ record RepairScenario(String file, int line, String name, List<Step> steps) {
         return scenarios;
     }
 
-    /**
- * Parses a duration such as {@code 15m} or {@code 20s} into milliseconds.
- */
+    /** Parses a duration such as {@code 15m} or {@code 20s} into milliseconds. */
     static long timeMs(String word) {
         long number = Long.parseLong(word.substring(0, word.length() - 1));
         return switch (word.charAt(word.length() - 1)) {

@@ -1,13 +1,16 @@
 package io.cyxcloud.repair.core;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkReleased;
 import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
 import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
+import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.repair.RepairEvent.RepairCancelled;
@@ -17,8 +20,8 @@ import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.ChunkShape;
 import io.cyxcloud.events.state.RepairRow;
-import io.cyxcloud.events.state.ShardHolder;
-import io.cyxcloud.events.state.ShardState;
+import io.cyxcloud.events.value.AdminState;
+import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeEndpoint;
@@ -26,20 +29,21 @@ import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
-import io.cyxcloud.events.value.AdminState;
-import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.placement.core.chunk.ChunkFold;
-import io.cyxcloud.placement.core.chunk.ChunkTransition;
-import io.cyxcloud.placement.core.chunk.UnavailableNodes;
+import io.cyxcloud.placement.chunk.core.ChunkFold;
+import io.cyxcloud.placement.chunk.core.ChunkTransition;
+import io.cyxcloud.placement.chunk.core.UnavailableNodes;
 import io.cyxcloud.repair.core.RepairDecision.Idle;
 import io.cyxcloud.repair.core.RepairDecision.Send;
 import io.cyxcloud.repair.core.RepairDecision.Wait;
 import io.cyxcloud.repair.core.RepairScenario.Step;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -50,15 +54,14 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a repair scenario on production code. Node and shard changes become chunk events, the fold turns them into a row, and {@code expect} calls the decider. Every command is also checked against the placement rules.
+ * Runs a repair scenario on production code. Node and shard changes become chunk events, the fold
+ * turns them into a row, and {@code expect} calls the decider. Every command is also checked
+ * against the placement rules.
  */
 final class RepairScenarioRunner {
-    /**
- * Small enough for scenarios to exhaust.
- */
+    /** Small enough for scenarios to exhaust. */
     private static final RepairBudget BUDGET =
             new RepairBudget(16, 4, 256L << 20, 64L << 20, 128L << 20);
 
@@ -198,9 +201,7 @@ final class RepairScenarioRunner {
         emitChunkEvents(before, before);
     }
 
-    /**
- * Returns the admin state for a health. A draining node that fails keeps draining.
- */
+    /** Returns the admin state for a health. A draining node that fails keeps draining. */
     private static @Nullable AdminState order(NodeInfo node, NodeHealth health) {
         return switch (health) {
             case DRAINING -> new AdminState(AdminStateKind.DRAIN, 1, START_MS, 0);
@@ -209,9 +210,7 @@ final class RepairScenarioRunner {
         };
     }
 
-    /**
- * Returns the nodes that match a pattern. {@code 2-*} matches all of datacenter 2.
- */
+    /** Returns the nodes that match a pattern. {@code 2-*} matches all of datacenter 2. */
     private List<NodeId> matching(String name) {
         List<NodeId> found = nodes.keySet().stream().filter(id -> isNamed(id, name)).toList();
         assertThat(found).as(name).isNotEmpty();
@@ -278,9 +277,7 @@ final class RepairScenarioRunner {
         emitChunkEvents(chunk, chunk);
     }
 
-    /**
- * Handles a step of the form {@code <verb> <shard index> on <node>}.
- */
+    /** Handles a step of the form {@code <verb> <shard index> on <node>}. */
     private void hold(Step step, ShardState state) {
         ChunkRow before = placed();
         int index = Integer.parseInt(step.word(0));
@@ -296,7 +293,9 @@ final class RepairScenarioRunner {
         ShardId shard = new ShardId(CHUNK, Integer.parseInt(step.word(0)));
         NodeId from = new NodeId(step.word(2));
         NodeId to = new NodeId(step.word(4));
-        emitChunkEvents(before, ChunkFold.apply(before, new ShardMoveRequested(shard, from, to, "test", nowMs)));
+        emitChunkEvents(
+                before,
+                ChunkFold.apply(before, new ShardMoveRequested(shard, from, to, "test", nowMs)));
     }
 
     private void retire(Step step) {
@@ -309,7 +308,9 @@ final class RepairScenarioRunner {
     }
 
     private void emitChunkEvents(ChunkRow before, ChunkRow after) {
-        ChunkTransition update = ChunkTransition.of(CHUNK, before, after, new UnavailableNodes(down(), drainingNodes()));
+        ChunkTransition update =
+                ChunkTransition.of(
+                        CHUNK, before, after, new UnavailableNodes(down(), drainingNodes()));
         chunk = update.row();
         for (ChunkEvent event : update.events()) {
             row = RepairFold.apply(row, event, nowMs, nowMs);
@@ -339,8 +340,9 @@ final class RepairScenarioRunner {
     }
 
     /**
- * Completes and acknowledges the listed shards, or all shards of the command if none are listed.
- */
+     * Completes and acknowledges the listed shards, or all shards of the command if none are
+     * listed.
+     */
     private void done(Step step) {
         for (ShardTarget target : inFlight().targets()) {
             String index = String.valueOf(target.index());
@@ -447,8 +449,9 @@ final class RepairScenarioRunner {
     }
 
     /**
- * Checks {@code rebuild 0@1-1 3@4-*}, with targets in any order and an optional {@code attempt 2}.
- */
+     * Checks {@code rebuild 0@1-1 3@4-*}, with targets in any order and an optional {@code attempt
+     * 2}.
+     */
     private static void assertExpected(RepairScheduled command, Step step) {
         List<String> words = new ArrayList<>(step.words().subList(1, step.words().size()));
         int at = words.indexOf("attempt");
@@ -468,8 +471,9 @@ final class RepairScenarioRunner {
     }
 
     /**
- * Asserts that targets are writable, that losing a node loses at most one shard, and that losing a datacenter loses no more than the class allows.
- */
+     * Asserts that targets are writable, that losing a node loses at most one shard, and that
+     * losing a datacenter loses no more than the class allows.
+     */
     private void assertPlacementRules(RepairScheduled command) {
         Map<Integer, Set<NodeId>> copies = copies();
         int limit = cluster().perDatacenterMax(rules);
@@ -492,9 +496,7 @@ final class RepairScenarioRunner {
         assertThat(command.leaseEndMs()).isEqualTo(nowMs + LIMITS.leaseMs());
     }
 
-    /**
- * Returns the nodes that hold each available shard.
- */
+    /** Returns the nodes that hold each available shard. */
     private Map<Integer, Set<NodeId>> copies() {
         Set<NodeId> down = down();
         return chunk.holders().stream()

@@ -6,14 +6,14 @@ import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkDegraded;
 import io.cyxcloud.events.chunk.ChunkLayout;
+import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.repair.RepairCommand;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.repair.RepairEvent.RepairFailed;
 import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
-import io.cyxcloud.events.state.ShardHolder;
-import io.cyxcloud.events.state.ShardState;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
@@ -29,15 +29,7 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.repair.core.RepairBudget;
 import io.cyxcloud.repair.core.RepairLimits;
 import io.cyxcloud.repair.core.RepairLoad;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Properties;
-import java.util.UUID;
-import java.util.stream.IntStream;
+
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.Serdes;
@@ -54,13 +46,22 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the topology's wiring. The scenario files cover the decisions.
- */
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Properties;
+import java.util.UUID;
+import java.util.stream.IntStream;
+
+/** Tests the topology's wiring. The scenario files cover the decisions. */
 class RepairTopologyTest {
     private static final AvroCodec<ChunkEvent> CHUNK_EVENT = AvroCodec.forEvents(ChunkEvent.class);
     private static final AvroCodec<RepairEvent> OUTCOME = AvroCodec.forEvents(RepairEvent.class);
-    private static final AvroCodec<RepairCommand> COMMAND = AvroCodec.forEvents(RepairCommand.class);
+    private static final AvroCodec<RepairCommand> COMMAND =
+            AvroCodec.forEvents(RepairCommand.class);
     private static final StreamId STREAM = new StreamId(new UUID(1, 2));
     private static final RepairLimits LIMITS =
             new RepairLimits(60_000, 300_000, 5_000, 5_000, 30_000);
@@ -87,9 +88,7 @@ class RepairTopologyTest {
         return driver.createOutputTopic(Topics.REPAIR_COMMANDS.name(), bytes, bytes);
     }
 
-    /**
- * Returns a driver for a separate task that shares the repair load.
- */
+    /** Returns a driver for a separate task that shares the repair load. */
     private TopologyTestDriver driver(String applicationId) {
         Properties properties = new Properties();
         properties.put("application.id", applicationId);
@@ -127,9 +126,7 @@ class RepairTopologyTest {
         return new ChunkId(STREAM, index);
     }
 
-    /**
- * Returns an event for an RS(4,2) chunk on the first six nodes, with the given shards lost.
- */
+    /** Returns an event for an RS(4,2) chunk on the first six nodes, with the given shards lost. */
     private static ChunkDegraded degraded(int chunk, Integer... gone) {
         List<ShardHolder> holders = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
@@ -146,8 +143,9 @@ class RepairTopologyTest {
     }
 
     /**
- * Returns an event for an RS(10,4) chunk with one shard on a failed node and some on unknown nodes.
- */
+     * Returns an event for an RS(10,4) chunk with one shard on a failed node and some on unknown
+     * nodes.
+     */
     private static ChunkDegraded patient(int chunk) {
         List<ShardHolder> holders = new ArrayList<>();
         for (int i = 0; i < 14; i++) {
@@ -241,7 +239,8 @@ class RepairTopologyTest {
         context.setCurrentSystemTimeMs(NOW_MS);
         task.init(context);
         context.setRecordMetadata(Topics.CHUNK_EVENTS.name(), 0, 0);
-        task.process(new Record<>(RecordKeys.ofStream(STREAM), CHUNK_EVENT.encode(degraded(0, 1)), 1));
+        task.process(
+                new Record<>(RecordKeys.ofStream(STREAM), CHUNK_EVENT.encode(degraded(0, 1)), 1));
         context.scheduledPunctuators().getFirst().getPunctuator().punctuate(NOW_MS);
         assertThat(context.forwarded()).hasSize(1);
         task.close();

@@ -1,14 +1,13 @@
 package io.cyxcloud.s3.body;
 
-import io.cyxcloud.ingest.BodySource;
-import io.cyxcloud.s3.core.AwsChunkedDecoder;
+import io.cyxcloud.ingest.api.BodySource;
+import io.cyxcloud.s3.auth.core.AwsChunkedDecoder;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 
-/**
- * Strips the aws-chunked framing from a body. Not thread-safe.
- */
+/** Strips the aws-chunked framing from a body. Not thread-safe. */
 final class AwsChunkedSource implements BodySource {
     private static final int WIRE_BUFFER_BYTES = 64 << 10;
 

@@ -1,10 +1,11 @@
 package io.cyxcloud.s3.body;
 
-import io.cyxcloud.ingest.BodySource;
-import io.cyxcloud.ingest.digest.Md5;
-import io.cyxcloud.ingest.digest.Md5Group;
-import io.cyxcloud.s3.core.ChecksumAlgorithm;
-import io.cyxcloud.s3.core.Hashes;
+import io.cyxcloud.ingest.api.BodySource;
+import io.cyxcloud.ingest.checksum.Md5;
+import io.cyxcloud.ingest.checksum.Md5Group;
+import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
+import io.cyxcloud.s3.protocol.core.Hashes;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
@@ -12,9 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * Hashes the bytes of a copy as they are read. Not thread-safe.
- */
+/** Hashes the bytes of a copy as they are read. Not thread-safe. */
 public final class DigestingSource implements BodySource {
     private final BodySource source;
     private final Md5 md5 = Md5Group.SHARED.open();
@@ -38,9 +37,7 @@ public final class DigestingSource implements BodySource {
         return count;
     }
 
-    /**
- * Returns the digests of all bytes read. May be called only once.
- */
+    /** Returns the digests of all bytes read. May be called only once. */
     public Upload.Digests digests() {
         return new Upload.Digests(
                 Hashes.hex(md5.digest()),

@@ -1,8 +1,11 @@
 package io.cyxcloud.s3.body;
 
-import io.cyxcloud.ingest.BodySink;
-import io.cyxcloud.ingest.BodySource;
+import io.cyxcloud.ingest.api.BodySink;
+import io.cyxcloud.ingest.api.BodySource;
 import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -10,10 +13,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a read to a write for server-side copies. One thread writes and another reads, and the writer is never more than {@link #BUFFERS_MAX} buffers ahead.
+ * Connects a read to a write for server-side copies. One thread writes and another reads, and the
+ * writer is never more than {@link #BUFFERS_MAX} buffers ahead.
  */
 public final class Pipe implements BodySink, BodySource {
     public static final int BUFFERS_MAX = 4;
@@ -45,9 +48,7 @@ public final class Pipe implements BodySink, BodySource {
         }
     }
 
-    /**
- * Signals that the writer has finished. A non-null cause is rethrown to the reader.
- */
+    /** Signals that the writer has finished. A non-null cause is rethrown to the reader. */
     public void end(@Nullable Throwable cause) {
         lock.lock();
         try {
@@ -107,9 +108,7 @@ public final class Pipe implements BodySink, BodySource {
         return new InterruptedIOException("the copy was interrupted");
     }
 
-    /**
- * Releases the unread buffers and makes further writes fail.
- */
+    /** Releases the unread buffers and makes further writes fail. */
     public void cancel() {
         lock.lock();
         try {

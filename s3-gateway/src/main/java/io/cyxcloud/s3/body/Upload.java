@@ -1,18 +1,21 @@
 package io.cyxcloud.s3.body;
 
-import io.cyxcloud.ingest.BodySource;
-import io.cyxcloud.ingest.digest.Md5;
-import io.cyxcloud.ingest.digest.Md5Group;
-import io.cyxcloud.s3.core.Authentication;
-import io.cyxcloud.s3.core.AwsChunkedDecoder;
-import io.cyxcloud.s3.core.BodyChecks;
-import io.cyxcloud.s3.core.ChecksumAlgorithm;
-import io.cyxcloud.s3.core.ChunkSigner;
-import io.cyxcloud.s3.core.Hashes;
-import io.cyxcloud.s3.core.Headers;
-import io.cyxcloud.s3.core.PayloadMode;
-import io.cyxcloud.s3.core.S3Error;
-import io.cyxcloud.s3.core.SigV4;
+import io.cyxcloud.ingest.api.BodySource;
+import io.cyxcloud.ingest.checksum.Md5;
+import io.cyxcloud.ingest.checksum.Md5Group;
+import io.cyxcloud.s3.auth.core.Authentication;
+import io.cyxcloud.s3.auth.core.AwsChunkedDecoder;
+import io.cyxcloud.s3.auth.core.BodyChecks;
+import io.cyxcloud.s3.auth.core.ChunkSigner;
+import io.cyxcloud.s3.auth.core.PayloadMode;
+import io.cyxcloud.s3.auth.core.SigV4;
+import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
+import io.cyxcloud.s3.protocol.core.Hashes;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.S3Error;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -20,22 +23,22 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The payload of an upload. It strips the framing, hashes bytes as they are read, and finally verifies them against the length and digests that the client declared. Nothing read from it may be committed before {@link #finish} returns. Not thread-safe.
+ * The payload of an upload. It strips the framing, hashes bytes as they are read, and finally
+ * verifies them against the length and digests that the client declared. Nothing read from it may
+ * be committed before {@link #finish} returns. Not thread-safe.
  */
 public final class Upload implements BodySource {
-    /**
- * S3's size limit for a single PUT or part.
- */
+    /** S3's size limit for a single PUT or part. */
     public static final long LENGTH_BYTES_MAX = 5L << 30;
 
     /**
- * The digests of a verified body.
- * @param md5 in hex
- * @param checksums in Base64, by algorithm
- */
+     * The digests of a verified body.
+     *
+     * @param md5 in hex
+     * @param checksums in Base64, by algorithm
+     */
     public record Digests(String md5, Map<String, String> checksums) {}
 
     private final BodySource plain;
@@ -64,17 +67,20 @@ public final class Upload implements BodySource {
     }
 
     /**
- * Returns the upload of a request.
- * @throws io.cyxcloud.s3.core.S3Exception MissingContentLength, EntityTooLarge, InvalidArgument, or an error from {@link BodyChecks}
- */
+     * Returns the upload of a request.
+     *
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception MissingContentLength, EntityTooLarge,
+     *     InvalidArgument, or an error from {@link BodyChecks}
+     */
     public static Upload of(RequestBody wire, Headers headers, Authentication signature) {
         return of(wire, headers, signature, BodyChecks.of(headers, signature.payload()));
     }
 
     /**
- * Returns the upload of a request whose S3 checksum header does not describe its body.
- * @throws io.cyxcloud.s3.core.S3Exception as for {@link #of}
- */
+     * Returns the upload of a request whose S3 checksum header does not describe its body.
+     *
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception as for {@link #of}
+     */
     public static Upload withoutChecksum(
             RequestBody wire, Headers headers, Authentication signature) {
         BodyChecks checks = BodyChecks.withoutChecksum(headers, signature.payload());
@@ -146,22 +152,19 @@ public final class Upload implements BodySource {
     }
 
     /**
- * Returns the payload length without framing. For a self-delimiting body it is unknown until the end.
- */
+     * Returns the payload length without framing. For a self-delimiting body it is unknown until
+     * the end.
+     */
     public long lengthBytes() {
         return lengthBytes;
     }
 
-    /**
- * Returns whether the client sent Content-MD5 or an S3 checksum.
- */
+    /** Returns whether the client sent Content-MD5 or an S3 checksum. */
     public boolean isChecked() {
         return checks.md5() != null || checks.algorithm() != null;
     }
 
-    /**
- * Computes this checksum if the client sent none. Must be called before the first read.
- */
+    /** Computes this checksum if the client sent none. Must be called before the first read. */
     public void compute(ChecksumAlgorithm wanted) {
         if (algorithm == null) {
             algorithm = wanted;
@@ -169,9 +172,7 @@ public final class Upload implements BodySource {
         }
     }
 
-    /**
- * Returns the algorithm of the checksum being computed, or null.
- */
+    /** Returns the algorithm of the checksum being computed, or null. */
     public @Nullable ChecksumAlgorithm algorithm() {
         return algorithm;
     }
@@ -205,9 +206,7 @@ public final class Upload implements BodySource {
         plain.onStall(paused);
     }
 
-    /**
- * Reads the whole payload. Fails with EntityTooLarge if it exceeds {@code bytesMax}.
- */
+    /** Reads the whole payload. Fails with EntityTooLarge if it exceeds {@code bytesMax}. */
     public byte[] readAll(int bytesMax) throws IOException {
         if (lengthBytes > bytesMax) {
             throw S3Error.ENTITY_TOO_LARGE.failure();
@@ -226,8 +225,8 @@ public final class Upload implements BodySource {
     /**
      * Reads to the end and checks length, Content-MD5, x-amz-content-sha256 and the S3 checksum.
      *
-     * @throws io.cyxcloud.s3.core.S3Exception IncompleteBody, BadDigest, XAmzContentSHA256Mismatch,
-     *     MalformedTrailerError
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception IncompleteBody, BadDigest,
+     *     XAmzContentSHA256Mismatch, MalformedTrailerError
      */
     public Digests finish() throws IOException {
         ByteBuffer none = ByteBuffer.allocate(1);

@@ -1,4 +1,4 @@
-/** The bytes of an upload on their way to the data path: length, framing, digests. */
+/** Request bodies: length checks, chunked framing and digests. */
 @NullMarked
 package io.cyxcloud.s3.body;
 

@@ -2,9 +2,7 @@ package io.cyxcloud.s3.http;
 
 import java.io.IOException;
 
-/**
- * Signals that the client connection is closed, so no response can be sent.
- */
+/** Signals that the client connection is closed, so no response can be sent. */
 final class ClientGoneException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -4,7 +4,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 
 /**
- * Closes a connection that has no request in flight and does not deliver a complete request head in time, even if it keeps trickling bytes. Confined to the connection's event loop.
+ * Closes a connection that has no request in flight and does not deliver a complete request head in
+ * time, even if it keeps trickling bytes. Confined to the connection's event loop.
  */
 final class ConnectionGuard {
     private static final long NO_TIMER = -1;
@@ -19,9 +20,7 @@ final class ConnectionGuard {
         this.connection = connection;
     }
 
-    /**
- * Closes the connection unless a request arrives within this time.
- */
+    /** Closes the connection unless a request arrives within this time. */
     void startTimer(int withinMs) {
         timer =
                 vertx.setTimer(
@@ -32,17 +31,16 @@ final class ConnectionGuard {
                         });
     }
 
-    /**
- * Records the start of a request.
- */
+    /** Records the start of a request. */
     void begin() {
         inFlight++;
         stop();
     }
 
     /**
- * Records the end of a request. If none remains in flight, the next must arrive within this time.
- */
+     * Records the end of a request. If none remains in flight, the next must arrive within this
+     * time.
+     */
     void end(int nextWithinMs) {
         inFlight--;
         if (inFlight == 0) {
@@ -50,9 +48,7 @@ final class ConnectionGuard {
         }
     }
 
-    /**
- * Cancels the timer.
- */
+    /** Cancels the timer. */
     void stop() {
         if (timer != NO_TIMER) {
             vertx.cancelTimer(timer);

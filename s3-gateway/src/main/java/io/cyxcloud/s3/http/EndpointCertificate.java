@@ -1,9 +1,10 @@
 package io.cyxcloud.s3.http;
 
-import io.cyxcloud.s3.GatewayConfig;
+import io.cyxcloud.s3.config.GatewayConfig;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.PemKeyCertOptions;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -15,11 +16,10 @@ import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+
 import javax.net.ssl.X509KeyManager;
 
-/**
- * A snapshot of a TLS endpoint's certificate chain and key files, verified to match. Immutable.
- */
+/** A snapshot of a TLS endpoint's certificate chain and key files, verified to match. Immutable. */
 final class EndpointCertificate {
     private static final int FILE_BYTES_MAX = 1 << 20;
 
@@ -32,9 +32,11 @@ final class EndpointCertificate {
     }
 
     /**
- * Reads and verifies both files.
- * @throws IOException if a file is unreadable or not PEM, or the key does not match the certificate
- */
+     * Reads and verifies both files.
+     *
+     * @throws IOException if a file is unreadable or not PEM, or the key does not match the
+     *     certificate
+     */
     static EndpointCertificate read(Vertx vertx, GatewayConfig.Tls files) throws IOException {
         EndpointCertificate read =
                 new EndpointCertificate(bytes(files.certificate()), bytes(files.key()));
@@ -42,9 +44,7 @@ final class EndpointCertificate {
         return read;
     }
 
-    /**
- * Returns whether the files have changed or cannot be read.
- */
+    /** Returns whether the files have changed or cannot be read. */
     boolean differs(GatewayConfig.Tls files) {
         try {
             return !chain.equals(bytes(files.certificate())) || !key.equals(bytes(files.key()));

@@ -1,20 +1,24 @@
 package io.cyxcloud.s3.http;
 
-import io.cyxcloud.s3.GatewayConfig;
+import io.cyxcloud.s3.config.GatewayConfig;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.OpenSSLEngineOptions;
 import io.vertx.core.net.ServerSSLOptions;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Provides TLS 1.2 and 1.3 for an endpoint and reloads the certificate when its files change. Existing connections are unaffected. An unusable replacement is logged once, and the current certificate stays in use. Polled by one thread at a time.
+ * Provides TLS 1.2 and 1.3 for an endpoint and reloads the certificate when its files change.
+ * Existing connections are unaffected. An unusable replacement is logged once, and the current
+ * certificate stays in use. Polled by one thread at a time.
  */
 final class EndpointTls {
     private static final Logger LOG = LoggerFactory.getLogger(EndpointTls.class);
@@ -27,18 +31,17 @@ final class EndpointTls {
     private String lastLoggedError = "";
 
     /**
- * Loads the certificate.
- * @throws IOException see {@link EndpointCertificate#read}
- */
+     * Loads the certificate.
+     *
+     * @throws IOException see {@link EndpointCertificate#read}
+     */
     EndpointTls(Vertx vertx, GatewayConfig.Tls files) throws IOException {
         this.vertx = vertx;
         this.files = files;
         this.current = EndpointCertificate.read(vertx, files);
     }
 
-    /**
- * Enables TLS in the options of a server that has not started yet.
- */
+    /** Enables TLS in the options of a server that has not started yet. */
     void addTo(HttpServerOptions options) {
         options.setSsl(true)
                 .setUseAlpn(true)
@@ -50,9 +53,7 @@ final class EndpointTls {
         }
     }
 
-    /**
- * Reloads the certificate if its files have changed. Blocks on file I/O.
- */
+    /** Reloads the certificate if its files have changed. Blocks on file I/O. */
     void poll(Consumer<ServerSSLOptions> servers) {
         if (!current.differs(files)) {
             return;
@@ -62,7 +63,9 @@ final class EndpointTls {
         } catch (IOException e) {
             if (!lastLoggedError.equals(e.getMessage())) {
                 lastLoggedError = String.valueOf(e.getMessage());
-                LOG.error("cannot reload the TLS certificate, keeping the current one: {}", lastLoggedError);
+                LOG.error(
+                        "cannot reload the TLS certificate, keeping the current one: {}",
+                        lastLoggedError);
             }
             return;
         }

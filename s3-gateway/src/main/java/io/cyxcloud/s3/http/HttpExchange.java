@@ -1,22 +1,22 @@
 package io.cyxcloud.s3.http;
 
 import io.cyxcloud.events.access.AccessRecord;
-import io.cyxcloud.s3.RequestListener;
-import io.cyxcloud.s3.core.Addressing.Resource;
-import io.cyxcloud.s3.core.Credential;
-import io.cyxcloud.s3.core.ErrorDocument;
-import io.cyxcloud.s3.core.Headers;
-import io.cyxcloud.s3.core.HttpDate;
-import io.cyxcloud.s3.core.Operation;
-import io.cyxcloud.s3.core.Peer;
-import io.cyxcloud.s3.core.RequestHead;
-import io.cyxcloud.s3.core.RequestTarget;
-import io.cyxcloud.s3.core.S3Error;
-import io.cyxcloud.s3.core.S3Exception;
-import io.cyxcloud.s3.handlers.S3ErrorMapper;
-import io.cyxcloud.s3.handlers.Reply;
-import io.cyxcloud.s3.handlers.RequestContext;
-import io.cyxcloud.s3.handlers.S3Dispatcher;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.dispatch.S3Dispatcher;
+import io.cyxcloud.s3.protocol.core.Addressing.Resource;
+import io.cyxcloud.s3.protocol.core.ErrorDocument;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.HttpDate;
+import io.cyxcloud.s3.protocol.core.Operation;
+import io.cyxcloud.s3.protocol.core.Peer;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.RequestTarget;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.request.Reply;
+import io.cyxcloud.s3.request.RequestContext;
+import io.cyxcloud.s3.request.RequestListener;
+import io.cyxcloud.s3.request.S3ErrorMapper;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -24,6 +24,11 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.SocketAddress;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.AbstractMap.SimpleImmutableEntry;
@@ -32,20 +37,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * One HTTP request and its response. Runs on the request's virtual thread.
- */
+/** One HTTP request and its response. Runs on the request's virtual thread. */
 final class HttpExchange {
     private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
     private static final int USER_AGENT_CHARS_MAX = 256;
 
-    /**
- * RFC 9113's NO_ERROR: the response is complete and the rest of the request is not needed.
- */
+    /** RFC 9113's NO_ERROR: the response is complete and the rest of the request is not needed. */
     private static final long RESET_NO_ERROR = 0;
 
     /** RFC 9113's INTERNAL_ERROR. */
@@ -85,8 +83,9 @@ final class HttpExchange {
     }
 
     /**
- * Handles the request to completion. Throws only RejectedExecutionException, if the server has stopped.
- */
+     * Handles the request to completion. Throws only RejectedExecutionException, if the server has
+     * stopped.
+     */
     void run(S3Dispatcher dispatcher) {
         listener.onStarted(requestId);
         try {
@@ -104,9 +103,7 @@ final class HttpExchange {
         report();
     }
 
-    /**
- * Sends an error response without processing the request. Throws like {@link #run}.
- */
+    /** Sends an error response without processing the request. Throws like {@link #run}. */
     void reject(S3Exception s3Error) {
         fail(s3Error);
         report();
@@ -149,16 +146,18 @@ final class HttpExchange {
     }
 
     /**
- * Resets the stream or closes the connection, so that the client detects the truncated response.
- */
+     * Resets the stream or closes the connection, so that the client detects the truncated
+     * response.
+     */
     private void abort() {
         aborted = true;
-        var _ = isMultiplexed() ? response.reset(RESET_INTERNAL_ERROR) : request.connection().close();
+        var _ =
+                isMultiplexed()
+                        ? response.reset(RESET_INTERNAL_ERROR)
+                        : request.connection().close();
     }
 
-    /**
- * Returns whether the connection may carry other requests, which must not be disturbed.
- */
+    /** Returns whether the connection may carry other requests, which must not be disturbed. */
     private boolean isMultiplexed() {
         return request.version() == HttpVersion.HTTP_2;
     }
@@ -179,7 +178,10 @@ final class HttpExchange {
     private static Peer peer(HttpServerRequest request) {
         SocketAddress remote = request.remoteAddress();
         String address = remote == null ? null : remote.hostAddress();
-        int zone = address == null ? -1 : address.indexOf('%'); // strip the IPv6 zone, as in fe80::1%eth0
+        int zone =
+                address == null
+                        ? -1
+                        : address.indexOf('%'); // strip the IPv6 zone, as in fe80::1%eth0
         return new Peer(
                 address == null ? "" : zone < 0 ? address : address.substring(0, zone),
                 request.isSSL());
@@ -269,8 +271,9 @@ final class HttpExchange {
     }
 
     /**
- * Ends the response. If the request body was not read, also closes the connection or resets the HTTP/2 stream.
- */
+     * Ends the response. If the request body was not read, also closes the connection or resets the
+     * HTTP/2 stream.
+     */
     private void end(@Nullable String document) {
         boolean unread = body.hasMore() || body.isAwaitingContinue();
         if (unread && !isMultiplexed()) {

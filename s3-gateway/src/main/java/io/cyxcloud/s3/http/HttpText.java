@@ -4,15 +4,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/**
- * Decodes HTTP header text the way S3 clients encode it.
- */
+/** Decodes HTTP header text the way S3 clients encode it. */
 final class HttpText {
     private HttpText() {}
 
-    /**
- * Reinterprets text that the HTTP decoder read as Latin-1 as UTF-8, if it is valid UTF-8.
- */
+    /** Reinterprets text that the HTTP decoder read as Latin-1 as UTF-8, if it is valid UTF-8. */
     static String decoded(String latin1) {
         if (latin1.chars().allMatch(c -> c < 0x80)) {
             return latin1;

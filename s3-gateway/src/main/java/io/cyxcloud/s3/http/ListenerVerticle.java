@@ -1,9 +1,9 @@
 package io.cyxcloud.s3.http;
 
-import io.cyxcloud.s3.RequestListener;
-import io.cyxcloud.s3.core.S3Error;
-import io.cyxcloud.s3.core.S3Exception;
-import io.cyxcloud.s3.handlers.S3Dispatcher;
+import io.cyxcloud.s3.dispatch.S3Dispatcher;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.request.RequestListener;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.vertx.core.Future;
@@ -15,23 +15,21 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.ServerSSLOptions;
 import io.vertx.core.net.SocketAddress;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * Serves one event loop's connections. Confined to that event loop.
- */
+/** Serves one event loop's connections. Confined to that event loop. */
 final class ListenerVerticle extends VerticleBase {
-    /**
- * The state that all event loops share.
- */
+    /** The state that all event loops share. */
     record Shared(
             S3Dispatcher dispatcher,
             ServerLimits limits,
@@ -48,9 +46,7 @@ final class ListenerVerticle extends VerticleBase {
     private final Map<HttpConnection, ConnectionGuard> guards = new HashMap<>();
     private volatile @Nullable HttpServer server;
 
-    /**
- * Creates a listener. A null {@code tls} means plain HTTP.
- */
+    /** Creates a listener. A null {@code tls} means plain HTTP. */
     ListenerVerticle(SocketAddress address, Shared shared, @Nullable EndpointTls tls) {
         this.address = address;
         this.shared = shared;
@@ -97,16 +93,15 @@ final class ListenerVerticle extends VerticleBase {
                 : listening.shutdown(Duration.ofMillis(shared.limits().shutdownTimeoutMs()));
     }
 
-    /**
- * Applies new TLS options to future connections.
- */
+    /** Applies new TLS options to future connections. */
     void renew(ServerSSLOptions tls) {
         HttpServer listening = server;
         if (listening != null) {
             var _ =
                     listening
                             .updateSSLOptions(tls)
-                            .onFailure(e -> LOG.error("failed to apply the new TLS certificate", e));
+                            .onFailure(
+                                    e -> LOG.error("failed to apply the new TLS certificate", e));
         }
     }
 
@@ -157,10 +152,13 @@ final class ListenerVerticle extends VerticleBase {
     }
 
     /**
- * Runs the handler on a virtual thread. Rejections need one too, because draining the body blocks.
- */
+     * Runs the handler on a virtual thread. Rejections need one too, because draining the body
+     * blocks.
+     */
     private void handle(
-            HttpServerRequest request, AdmissionControl.Permit permit, Consumer<HttpExchange> handler) {
+            HttpServerRequest request,
+            AdmissionControl.Permit permit,
+            Consumer<HttpExchange> handler) {
         HttpConnection connection = request.connection();
         ConnectionGuard guard = guards.get(connection);
         if (guard != null) {

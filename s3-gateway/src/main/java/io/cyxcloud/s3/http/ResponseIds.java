@@ -5,9 +5,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 
-/**
- * Generates request ids for responses and log lines. Thread-safe.
- */
+/** Generates request ids for responses and log lines. Thread-safe. */
 final class ResponseIds {
     private final String hostId;
 
@@ -17,18 +15,14 @@ final class ResponseIds {
         this.hostId = Base64.getEncoder().encodeToString(random);
     }
 
-    /**
- * Returns a new id of 16 hex digits, as in S3.
- */
+    /** Returns a new id of 16 hex digits, as in S3. */
     String requestId() {
         return HexFormat.of()
                 .toHexDigits(ThreadLocalRandom.current().nextLong())
                 .toUpperCase(Locale.ROOT);
     }
 
-    /**
- * Returns the x-amz-id-2 value, which identifies this gateway.
- */
+    /** Returns the x-amz-id-2 value, which identifies this gateway. */
     String hostId() {
         return hostId;
     }

@@ -1,10 +1,11 @@
 package io.cyxcloud.s3.http;
 
-import io.cyxcloud.ingest.BodySink;
+import io.cyxcloud.ingest.api.BodySink;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.buffer.BufferInternal;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.concurrent.TimeUnit;
@@ -12,12 +13,12 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Writes a response body with backpressure. Once {@link ServerLimits#RESPONSE_BYTES_PENDING_MAX} bytes are queued on the connection, the writer blocks. It fails if nothing is sent within the body timeout. Used by a single writer thread.
+ * Writes a response body with backpressure. Once {@link ServerLimits#RESPONSE_BYTES_PENDING_MAX}
+ * bytes are queued on the connection, the writer blocks. It fails if nothing is sent within the
+ * body timeout. Used by a single writer thread.
  */
 final class ResponseSink implements BodySink {
-    /**
- * Larger buffers are split, so that a slow client's progress is visible.
- */
+    /** Larger buffers are split, so that a slow client's progress is visible. */
     private static final int PIECE_BYTES_MAX = 256 << 10;
 
     private final HttpServerResponse response;
@@ -37,9 +38,10 @@ final class ResponseSink implements BodySink {
     private boolean begun;
 
     /**
- * Creates a sink.
- * @param writeHeaders sets the status and headers before the first byte is written
- */
+     * Creates a sink.
+     *
+     * @param writeHeaders sets the status and headers before the first byte is written
+     */
     ResponseSink(
             HttpServerResponse response,
             long declaredBytes,
@@ -53,16 +55,12 @@ final class ResponseSink implements BodySink {
         this.writeHeaders = writeHeaders;
     }
 
-    /**
- * Returns the number of bytes handed to the connection.
- */
+    /** Returns the number of bytes handed to the connection. */
     long writtenBytes() {
         return writtenBytes;
     }
 
-    /**
- * Returns whether the headers may have been sent, which rules out an error response.
- */
+    /** Returns whether the headers may have been sent, which rules out an error response. */
     boolean hasBegun() {
         return begun;
     }
@@ -88,9 +86,10 @@ final class ResponseSink implements BodySink {
     }
 
     /**
- * Ends the response.
- * @throws IOException if fewer bytes were written than declared
- */
+     * Ends the response.
+     *
+     * @throws IOException if fewer bytes were written than declared
+     */
     void finish() throws IOException {
         if (writtenBytes != declaredBytes) {
             throw new IOException(
@@ -108,8 +107,10 @@ final class ResponseSink implements BodySink {
     }
 
     /**
- * Returns the next piece. HTTP/2 gets a garbage-collected copy, because it fails the write of a reset stream while some of the data is still waiting to be encrypted. A pooled buffer could hold another request's data by then.
- */
+     * Returns the next piece. HTTP/2 gets a garbage-collected copy, because it fails the write of a
+     * reset stream while some of the data is still waiting to be encrypted. A pooled buffer could
+     * hold another request's data by then.
+     */
     private ByteBuf piece(ByteBuf bytes) {
         int size = Math.min(bytes.readableBytes(), PIECE_BYTES_MAX);
         return response.streamId() < 0
@@ -165,9 +166,7 @@ final class ResponseSink implements BodySink {
         }
     }
 
-    /**
- * Runs the callback without the lock, so that it cannot block the event loop.
- */
+    /** Runs the callback without the lock, so that it cannot block the event loop. */
     private void notifyStall() {
         lock.unlock();
         try {
@@ -177,9 +176,7 @@ final class ResponseSink implements BodySink {
         }
     }
 
-    /**
- * Called on the event loop.
- */
+    /** Called on the event loop. */
     private void onSent(int size, boolean failed) {
         lock.lock();
         try {

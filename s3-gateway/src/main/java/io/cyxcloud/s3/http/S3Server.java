@@ -1,12 +1,17 @@
 package io.cyxcloud.s3.http;
 
-import io.cyxcloud.s3.GatewayConfig;
-import io.cyxcloud.s3.RequestListener;
-import io.cyxcloud.s3.handlers.S3Dispatcher;
+import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.dispatch.S3Dispatcher;
+import io.cyxcloud.s3.request.RequestListener;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.net.SocketAddress;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -16,13 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * The gateway's HTTP server. Runs one event loop per processor, up to eight. Thread-safe.
- */
+/** The gateway's HTTP server. Runs one event loop per processor, up to eight. Thread-safe. */
 public final class S3Server implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(S3Server.class);
 
@@ -49,10 +49,11 @@ public final class S3Server implements AutoCloseable {
     }
 
     /**
- * Starts the server and returns once the port is bound.
- * @param tls null for plain HTTP
- * @throws UncheckedIOException if the port cannot be bound or the TLS files are unusable
- */
+     * Starts the server and returns once the port is bound.
+     *
+     * @param tls null for plain HTTP
+     * @throws UncheckedIOException if the port cannot be bound or the TLS files are unusable
+     */
     public static S3Server start(
             String host,
             int port,
@@ -114,19 +115,20 @@ public final class S3Server implements AutoCloseable {
             return new EndpointTls(vertx, files);
         } catch (IOException e) {
             close();
-            throw new UncheckedIOException("cannot set up TLS for the S3 endpoint: " + e.getMessage(), e);
+            throw new UncheckedIOException(
+                    "cannot set up TLS for the S3 endpoint: " + e.getMessage(), e);
         }
     }
 
-    /**
- * Polls the certificate files until the server is closed.
- */
+    /** Polls the certificate files until the server is closed. */
     private void watchCertificate(EndpointTls endpoint) {
         AtomicBoolean polling = new AtomicBoolean();
         vertx.setPeriodic(
                 TLS_POLL_MS,
                 _ -> {
-                    if (polling.compareAndSet(false, true)) { // skip this poll if the previous one hangs in the file system
+                    if (polling.compareAndSet(
+                            false,
+                            true)) { // skip this poll if the previous one hangs in the file system
                         vertx.executeBlocking(
                                         () -> {
                                             endpoint.poll(
@@ -150,9 +152,7 @@ public final class S3Server implements AutoCloseable {
         return admission.inFlight();
     }
 
-    /**
- * Returns the number of open connections, including idle ones.
- */
+    /** Returns the number of open connections, including idle ones. */
     public int connections() {
         return connections.get();
     }

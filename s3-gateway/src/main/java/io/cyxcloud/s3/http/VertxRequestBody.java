@@ -1,13 +1,16 @@
 package io.cyxcloud.s3.http;
 
 import io.cyxcloud.s3.body.RequestBody;
-import io.cyxcloud.s3.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Error;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.internal.buffer.BufferInternal;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -16,10 +19,12 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Passes a request body from the event loop to the handler thread with credit-based flow control. The event loop delivers one buffer per credit, so at most {@link ServerLimits#BODY_BUFFERS_MAX} are queued. No credits are granted, and no 100 Continue is sent, before the first read. Used by a single reader thread.
+ * Passes a request body from the event loop to the handler thread with credit-based flow control.
+ * The event loop delivers one buffer per credit, so at most {@link ServerLimits#BODY_BUFFERS_MAX}
+ * are queued. No credits are granted, and no 100 Continue is sent, before the first read. Used by a
+ * single reader thread.
  */
 final class VertxRequestBody implements RequestBody {
     private static final int CREDITS_AT_ONCE = ServerLimits.BODY_BUFFERS_MAX / 2;
@@ -46,9 +51,7 @@ final class VertxRequestBody implements RequestBody {
     private long readBytes;
     private int timeoutMs;
 
-    /**
- * Takes over a request's body. Must be called on its event loop.
- */
+    /** Takes over a request's body. Must be called on its event loop. */
     VertxRequestBody(
             HttpServerRequest request,
             Context context,
@@ -85,9 +88,7 @@ final class VertxRequestBody implements RequestBody {
         return lengthBytes;
     }
 
-    /**
- * Chunked encoding and HTTP/2 both mark the end of the body.
- */
+    /** Chunked encoding and HTTP/2 both mark the end of the body. */
     @Override
     public boolean isSelfDelimiting() {
         return lengthBytes == UNKNOWN_LENGTH && mayBeChunked();
@@ -97,9 +98,7 @@ final class VertxRequestBody implements RequestBody {
         return readBytes;
     }
 
-    /**
- * Returns whether the client may still have body bytes to send.
- */
+    /** Returns whether the client may still have body bytes to send. */
     boolean hasMore() {
         boolean none = lengthBytes == 0 || (lengthBytes < 0 && !mayBeChunked());
         lock.lock();
@@ -110,16 +109,15 @@ final class VertxRequestBody implements RequestBody {
         }
     }
 
-    /**
- * Returns whether the client expects a 100 Continue that has not been sent.
- */
+    /** Returns whether the client expects a 100 Continue that has not been sent. */
     boolean isAwaitingContinue() {
         return expectsContinue && !begun;
     }
 
     /**
- * Prepares to drain the rest of the body. No 100 Continue is sent, but a client may send the body anyway, as botocore does over TLS.
- */
+     * Prepares to drain the rest of the body. No 100 Continue is sent, but a client may send the
+     * body anyway, as botocore does over TLS.
+     */
     void startDraining() {
         timeoutMs = Math.min(timeoutMs, ServerLimits.DISCARD_SILENCE_MS_MAX);
         waitedNs = 0;
@@ -189,9 +187,7 @@ final class VertxRequestBody implements RequestBody {
         });
     }
 
-    /**
- * Returns the first non-empty buffer, or null at the end of the body. Requires the lock.
- */
+    /** Returns the first non-empty buffer, or null at the end of the body. Requires the lock. */
     private @Nullable ByteBuf awaitBuffer() throws IOException {
         long startNs = System.nanoTime();
         long timeoutNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
@@ -203,7 +199,10 @@ final class VertxRequestBody implements RequestBody {
                 }
                 boolean slow = waited >= AdmissionControl.SLOW_CLIENT_NS;
                 permit.setWaiting(slow);
-                long step = slow ? AdmissionControl.STALLED_CLIENT_NS : AdmissionControl.SLOW_CLIENT_NS - waited;
+                long step =
+                        slow
+                                ? AdmissionControl.STALLED_CLIENT_NS
+                                : AdmissionControl.SLOW_CLIENT_NS - waited;
                 if (changed.awaitNanos(Math.min(step, timeoutNs - waited)) <= 0 && slow) {
                     notifyPaused();
                 }
@@ -220,9 +219,7 @@ final class VertxRequestBody implements RequestBody {
         return buffers.peek();
     }
 
-    /**
- * Runs the callback without the lock, so that it cannot block the event loop.
- */
+    /** Runs the callback without the lock, so that it cannot block the event loop. */
     private void notifyPaused() {
         lock.unlock();
         try {
@@ -233,8 +230,9 @@ final class VertxRequestBody implements RequestBody {
     }
 
     /**
- * Resets the wait time once the client has sent enough bytes. Only waiting counts toward the timeout.
- */
+     * Resets the wait time once the client has sent enough bytes. Only waiting counts toward the
+     * timeout.
+     */
     private void recordProgress(int count) {
         readBytes += count;
         waitedBytes += count;
@@ -245,9 +243,7 @@ final class VertxRequestBody implements RequestBody {
         }
     }
 
-    /**
- * Called on the event loop.
- */
+    /** Called on the event loop. */
     private void onBuffer(Buffer buffer) {
         ByteBuf bytes = ((BufferInternal) buffer).getByteBuf();
         lock.lock();
@@ -263,9 +259,7 @@ final class VertxRequestBody implements RequestBody {
         }
     }
 
-    /**
- * Called on the event loop when the body is complete or the connection fails.
- */
+    /** Called on the event loop when the body is complete or the connection fails. */
     private void onEnd(@Nullable Throwable cause) {
         lock.lock();
         try {

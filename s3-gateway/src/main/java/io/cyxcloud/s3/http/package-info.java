@@ -1,6 +1,6 @@
 /**
- * The HTTP side on Vert.x. Event loops only move bytes; each request is handled by a virtual thread
- * of its own.
+ * The HTTP server on Vert.x. Event loops only move bytes; each request runs on its own virtual
+ * thread.
  */
 @NullMarked
 package io.cyxcloud.s3.http;

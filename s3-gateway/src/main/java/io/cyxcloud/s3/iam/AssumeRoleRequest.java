@@ -1,16 +1,18 @@
 package io.cyxcloud.s3.iam;
 
 import io.cyxcloud.events.identity.Entity;
-import io.cyxcloud.events.state.EntityRow;
-import io.cyxcloud.s3.core.Credential;
-import io.cyxcloud.s3.core.XmlWriter;
-import io.cyxcloud.s3.core.policy.IdentityPolicies;
+import io.cyxcloud.events.identity.EntityRow;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.policy.core.IdentityPolicies;
+import io.cyxcloud.s3.protocol.core.XmlWriter;
+
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * The role parameters of an AssumeRole request.
+ *
  * @param session the session name
  * @param policy the session policy as JSON; empty if the session has all of the role's permissions
  */
@@ -26,7 +28,8 @@ record AssumeRoleRequest(String arn, String id, String name, String session, Str
         Matcher matcher = ROLE.matcher(arn);
         if (!matcher.matches() || !SESSION.matcher(session).matches()) {
             throw IamError.VALIDATION_ERROR.failure(
-                    "RoleArn must be the ARN that GetRole returns, and RoleSessionName must have 2 to 64 letters, digits or any of +=,.@_-");
+                    "RoleArn must be the ARN that GetRole returns, and RoleSessionName must have 2"
+                        + " to 64 letters, digits or any of +=,.@_-");
         }
         String policy = form.first("Policy");
         String sessionPolicy = policy == null ? "" : IdentityPolicies.check(policy);
@@ -34,12 +37,11 @@ record AssumeRoleRequest(String arn, String id, String name, String session, Str
             throw IamError.PACKED_POLICY_TOO_LARGE.failure(
                     "A session policy can have at most %d characters".formatted(POLICY_CHARS_MAX));
         }
-        return new AssumeRoleRequest(arn, matcher.group(1), matcher.group(2), session, sessionPolicy);
+        return new AssumeRoleRequest(
+                arn, matcher.group(1), matcher.group(2), session, sessionPolicy);
     }
 
-    /**
- * Returns the role if both its name and its id match.
- */
+    /** Returns the role if both its name and its id match. */
     Optional<EntityRow> find(IamDirectory directory) {
         return directory.entity(Entity.role(name)).filter(row -> row.id().equals(id));
     }

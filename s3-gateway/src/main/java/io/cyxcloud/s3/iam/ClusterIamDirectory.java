@@ -1,21 +1,23 @@
 package io.cyxcloud.s3.iam;
 
+import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
+import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityCommand;
-import io.cyxcloud.events.identity.EncryptedSecret;
-import io.cyxcloud.events.query.IdentityReply;
-import io.cyxcloud.events.state.EntityRow;
-import io.cyxcloud.events.state.UserRow;
-import io.cyxcloud.ingest.seal.SecretCipher;
+import io.cyxcloud.events.identity.IdentityReply;
+import io.cyxcloud.events.identity.UserRow;
+import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.placement.client.IdentityClient;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.s3.identity.SessionTokens;
+
 import java.util.List;
 import java.util.Optional;
 
 /**
  * The IAM directory backed by a cluster's identity events. Does not own its dependencies.
+ *
  * @param secrets encrypts secrets with the gateways' master key
  */
 public record ClusterIamDirectory(

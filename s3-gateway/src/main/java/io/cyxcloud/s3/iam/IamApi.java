@@ -1,24 +1,25 @@
 package io.cyxcloud.s3.iam;
 
+import io.cyxcloud.s3.auth.core.Authentication;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.Credentials;
+import io.cyxcloud.s3.auth.core.PayloadMode;
+import io.cyxcloud.s3.auth.core.SigV4;
 import io.cyxcloud.s3.body.RequestBody;
 import io.cyxcloud.s3.body.Upload;
-import io.cyxcloud.s3.core.Authentication;
-import io.cyxcloud.s3.core.Credential;
-import io.cyxcloud.s3.core.Credentials;
-import io.cyxcloud.s3.core.PayloadMode;
-import io.cyxcloud.s3.core.Peer;
-import io.cyxcloud.s3.core.Query;
-import io.cyxcloud.s3.core.Regions;
-import io.cyxcloud.s3.core.RequestHead;
-import io.cyxcloud.s3.core.S3Exception;
-import io.cyxcloud.s3.core.SigV4;
-import io.cyxcloud.s3.core.XmlWriter;
-import io.cyxcloud.s3.core.policy.GlobalConditionValues;
-import io.cyxcloud.s3.core.policy.Requester;
-import io.cyxcloud.s3.handlers.AccountService;
-import io.cyxcloud.s3.handlers.S3ErrorMapper;
-import io.cyxcloud.s3.handlers.Reply;
-import io.cyxcloud.s3.handlers.RequestContext;
+import io.cyxcloud.s3.policy.core.GlobalConditionValues;
+import io.cyxcloud.s3.policy.core.Requester;
+import io.cyxcloud.s3.protocol.core.Peer;
+import io.cyxcloud.s3.protocol.core.Query;
+import io.cyxcloud.s3.protocol.core.Regions;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.protocol.core.XmlWriter;
+import io.cyxcloud.s3.request.AccountService;
+import io.cyxcloud.s3.request.Reply;
+import io.cyxcloud.s3.request.RequestContext;
+import io.cyxcloud.s3.request.S3ErrorMapper;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -27,13 +28,13 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Serves the IAM and STS query APIs: signed form requests with XML responses. Blocking and thread-safe.
+ * Serves the IAM and STS query APIs: signed form requests with XML responses. Blocking and
+ * thread-safe.
+ *
  * @see <a href="https://docs.aws.amazon.com/IAM/latest/APIReference/">IAM's API reference</a>
  */
 public final class IamApi implements AccountService {
-    /**
- * A service, selected by the request's Version parameter.
- */
+    /** A service, selected by the request's Version parameter. */
     private record Service(String name, String namespace, IamOperations operations) {}
 
     private static final String IAM = "2010-05-08";
@@ -51,14 +52,10 @@ public final class IamApi implements AccountService {
                             "https://sts.amazonaws.com/doc/2011-06-15/",
                             IamOperations.ofSts()));
 
-    /**
- * Used for both services, because clients check only the error code.
- */
+    /** Used for both services, because clients check only the error code. */
     private static final String ERROR_NAMESPACE = "https://iam.amazonaws.com/doc/2010-05-08/";
 
-    /**
- * Fits the largest document even if every character is percent-encoded.
- */
+    /** Fits the largest document even if every character is percent-encoded. */
     private static final int FORM_BYTES_MAX = 64 << 10;
 
     private static final Authentication UNCHECKED =
@@ -71,11 +68,12 @@ public final class IamApi implements AccountService {
     private final LongSupplier nowMs;
 
     /**
- * Creates the API.
- * @param regions the signing regions, as for S3 requests
- * @param account the account that owns groups and policies, which is the root key's
- * @param nowMs supplies the current time in Unix ms
- */
+     * Creates the API.
+     *
+     * @param regions the signing regions, as for S3 requests
+     * @param account the account that owns groups and policies, which is the root key's
+     * @param nowMs supplies the current time in Unix ms
+     */
     public IamApi(
             Regions regions,
             Credentials credentials,

@@ -2,23 +2,21 @@ package io.cyxcloud.s3.iam;
 
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
+import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityCommand.SetAttachment;
 import io.cyxcloud.events.identity.IdentityCommand.SetInlinePolicy;
 import io.cyxcloud.events.identity.InlinePolicy;
-import io.cyxcloud.events.state.EntityRow;
-import io.cyxcloud.s3.core.UriCodec;
-import io.cyxcloud.s3.core.XmlWriter;
-import java.util.List;
-import java.util.function.Function;
+import io.cyxcloud.s3.protocol.core.UriCodec;
+import io.cyxcloud.s3.protocol.core.XmlWriter;
+
 import org.jspecify.annotations.Nullable;
 
-/**
- * Implements the IAM actions on inline and attached policies of users, groups and roles.
- */
+import java.util.List;
+import java.util.function.Function;
+
+/** Implements the IAM actions on inline and attached policies of users, groups and roles. */
 final class IamAttachments {
-    /**
- * The entity kinds that can have policies.
- */
+    /** The entity kinds that can have policies. */
     static final List<EntityKind> IDENTITY_KINDS =
             List.of(EntityKind.GROUP, EntityKind.USER, EntityKind.ROLE);
 
@@ -60,9 +58,7 @@ final class IamAttachments {
                 "MaxItems");
     }
 
-    /**
- * Returns the kind as it is spelled in action and parameter names.
- */
+    /** Returns the kind as it is spelled in action and parameter names. */
     static String text(EntityKind kind) {
         return switch (kind) {
             case USER -> "User";
@@ -72,9 +68,7 @@ final class IamAttachments {
         };
     }
 
-    /**
- * Returns the request's user, group or role, after checking permission and existence.
- */
+    /** Returns the request's user, group or role, after checking permission and existence. */
     private Entity identity(IamCall call) {
         Entity entity = new Entity(kind, call.form().required(name));
         if (kind == EntityKind.USER) {

@@ -1,18 +1,16 @@
 package io.cyxcloud.s3.iam;
 
-import io.cyxcloud.events.query.IdentityRejection;
-import io.cyxcloud.s3.core.S3Exception;
+import io.cyxcloud.events.identity.IdentityRejection;
+import io.cyxcloud.s3.protocol.core.S3Exception;
 
-/**
- * The IAM and STS error codes.
- */
+/** The IAM and STS error codes. */
 enum IamError {
     ACCESS_DENIED("AccessDenied", 403),
     DELETE_CONFLICT("DeleteConflict", 409),
     ENTITY_ALREADY_EXISTS("EntityAlreadyExists", 409),
     /**
- * An identity provider's token expired. The next constant is for CyxCloud's own session tokens.
- */
+     * An identity provider's token expired. The next constant is for CyxCloud's own session tokens.
+     */
     EXPIRED_IDENTITY_TOKEN("ExpiredTokenException", 400),
     EXPIRED_TOKEN("ExpiredToken", 403),
     IDP_COMMUNICATION_ERROR("IDPCommunicationError", 400),
@@ -43,9 +41,7 @@ enum IamError {
         return code;
     }
 
-    /**
- * Returns the HTTP status.
- */
+    /** Returns the HTTP status. */
     int status() {
         return status;
     }
@@ -64,9 +60,7 @@ enum IamError {
         };
     }
 
-    /**
- * Converts an S3 error to its IAM equivalent.
- */
+    /** Converts an S3 error to its IAM equivalent. */
     static IamException of(S3Exception rejected) {
         IamError error =
                 switch (rejected.error()) {

@@ -1,8 +1,6 @@
 package io.cyxcloud.s3.iam;
 
-/**
- * Rejects a request with an IAM error.
- */
+/** Rejects a request with an IAM error. */
 final class IamException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,24 +1,25 @@
 package io.cyxcloud.s3.iam;
 
-import io.cyxcloud.s3.core.ContinuationToken;
-import io.cyxcloud.s3.core.Query;
+import io.cyxcloud.s3.listing.core.ContinuationToken;
+import io.cyxcloud.s3.protocol.core.Query;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The form parameters of an IAM or STS request.
- */
+/** The form parameters of an IAM or STS request. */
 record IamForm(Query parameters) {
     private static final Set<String> COMMON_PARAMETERS = Set.of("Action", "Version");
     private static final int ITEMS_DEFAULT = 100;
     private static final int ITEMS_MAX = 1_000;
 
     /**
- * One page of a listing.
- * @param marker the start of the next page, or null if this is the last
- */
+     * One page of a listing.
+     *
+     * @param marker the start of the next page, or null if this is the last
+     */
     record Page<T>(List<T> items, @Nullable String marker) {}
 
     String required(String name) {
@@ -30,16 +31,14 @@ record IamForm(Query parameters) {
         return value;
     }
 
-    /**
- * Returns a parameter's value, or null if it is absent.
- */
+    /** Returns a parameter's value, or null if it is absent. */
     @Nullable String first(String name) {
         return parameters.first(name);
     }
 
     /**
- * Rejects unsupported parameters, because ignoring one would go against the client's intent.
- */
+     * Rejects unsupported parameters, because ignoring one would go against the client's intent.
+     */
     void requireKnown(Set<String> names) {
         for (Query.Parameter parameter : parameters.parameters()) {
             String name = parameter.name();
@@ -53,9 +52,10 @@ record IamForm(Query parameters) {
     }
 
     /**
- * Returns the requested page.
- * @param all all items, sorted by name
- */
+     * Returns the requested page.
+     *
+     * @param all all items, sorted by name
+     */
     <T> Page<T> page(List<T> all, Function<T, String> name) {
         String prefix = parameters.first("PathPrefix");
         if (prefix != null && !prefix.equals("/")) {

@@ -2,20 +2,19 @@ package io.cyxcloud.s3.iam;
 
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
+import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityCommand.CreateEntity;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteEntity;
 import io.cyxcloud.events.identity.IdentityCommand.SetMembership;
-import io.cyxcloud.events.state.EntityRow;
-import io.cyxcloud.events.state.UserRow;
-import io.cyxcloud.s3.core.XmlWriter;
+import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.s3.identity.AccessKeyPair;
+import io.cyxcloud.s3.protocol.core.XmlWriter;
+
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * Implements the IAM actions on groups and their members.
- */
+/** Implements the IAM actions on groups and their members. */
 final class IamGroups {
     private IamGroups() {}
 

@@ -1,21 +1,19 @@
 package io.cyxcloud.s3.iam;
 
-import io.cyxcloud.s3.core.XmlWriter;
+import io.cyxcloud.s3.protocol.core.XmlWriter;
+
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * The registry of a service's actions, by name. Read-only after construction.
- */
+/** The registry of a service's actions, by name. Read-only after construction. */
 final class IamOperations {
-    /**
- * Handles one action.
- */
+    /** Handles one action. */
     interface ActionHandler {
         /**
- * Executes the action and writes its result. Throws {@link IamException} if the request is rejected.
- */
+         * Executes the action and writes its result. Throws {@link IamException} if the request is
+         * rejected.
+         */
         void handle(IamCall call, XmlWriter result);
     }
 
@@ -29,9 +27,7 @@ final class IamOperations {
         this.allowedByDefault = allowedByDefault;
     }
 
-    /**
- * Returns the IAM actions, which require an allowing policy.
- */
+    /** Returns the IAM actions, which require an allowing policy. */
     static IamOperations ofIam() {
         IamOperations operations = new IamOperations(false);
         IamUsers.addTo(operations);
@@ -42,9 +38,7 @@ final class IamOperations {
         return operations;
     }
 
-    /**
- * Returns the STS actions, which any authenticated caller may attempt.
- */
+    /** Returns the STS actions, which any authenticated caller may attempt. */
     static IamOperations ofSts() {
         IamOperations operations = new IamOperations(true);
         StsSessions.addTo(operations);
@@ -52,17 +46,19 @@ final class IamOperations {
     }
 
     /**
- * Registers an action.
- * @param parameters the supported parameters; others are rejected
- */
+     * Registers an action.
+     *
+     * @param parameters the supported parameters; others are rejected
+     */
     void add(String action, ActionHandler handler, String... parameters) {
         operations.put(action, new Operation(Set.of(parameters), handler));
     }
 
     /**
- * Executes the request's action.
- * @throws IamException if the request is rejected; InvalidAction for an unknown action
- */
+     * Executes the request's action.
+     *
+     * @throws IamException if the request is rejected; InvalidAction for an unknown action
+     */
     void handle(IamCall call, XmlWriter result) {
         String action = call.form().required("Action");
         Operation operation = operations.get(action);

@@ -2,21 +2,20 @@ package io.cyxcloud.s3.iam;
 
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
+import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityCommand.CreateEntity;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteEntity;
 import io.cyxcloud.events.identity.IdentityCommand.ReplaceDocument;
-import io.cyxcloud.events.state.EntityRow;
-import io.cyxcloud.s3.core.IsoTime;
-import io.cyxcloud.s3.core.UriCodec;
-import io.cyxcloud.s3.core.XmlWriter;
-import io.cyxcloud.s3.core.policy.IdentityPolicies;
 import io.cyxcloud.s3.identity.AccessKeyPair;
+import io.cyxcloud.s3.policy.core.IdentityPolicies;
+import io.cyxcloud.s3.protocol.core.IsoTime;
+import io.cyxcloud.s3.protocol.core.UriCodec;
+import io.cyxcloud.s3.protocol.core.XmlWriter;
+
 import java.util.List;
 import java.util.Objects;
 
-/**
- * Implements the IAM actions on managed policies. Only the default version of a policy is kept.
- */
+/** Implements the IAM actions on managed policies. Only the default version of a policy is kept. */
 final class IamPolicies {
     private IamPolicies() {}
 
@@ -51,9 +50,7 @@ final class IamPolicies {
                 "ListEntitiesForPolicy", IamPolicies::listEntities, "PolicyArn", "EntityFilter");
     }
 
-    /**
- * Returns the request's validated policy document.
- */
+    /** Returns the request's validated policy document. */
     static String document(IamCall call) {
         return IdentityPolicies.check(call.form().required("PolicyDocument"));
     }
@@ -87,7 +84,8 @@ final class IamPolicies {
 
     private static void list(IamCall call, XmlWriter out) {
         call.require(call.arn(Entity.policy("")));
-        boolean awsScope = "AWS".equals(call.form().first("Scope")); // there are no AWS managed policies
+        boolean awsScope =
+                "AWS".equals(call.form().first("Scope")); // there are no AWS managed policies
         boolean onlyAttached = "true".equals(call.form().first("OnlyAttached"));
         List<EntityRow> attachedIdentities = attachedIdentities(call);
         List<EntityRow> policies =
@@ -99,7 +97,8 @@ final class IamPolicies {
                 out,
                 "Policies",
                 call.form().page(policies, policy -> policy.entity().name()),
-                (xml, policy) -> write(call, xml, "member", policy, count(attachedIdentities, policy)));
+                (xml, policy) ->
+                        write(call, xml, "member", policy, count(attachedIdentities, policy)));
     }
 
     private static void delete(IamCall call, XmlWriter out) {

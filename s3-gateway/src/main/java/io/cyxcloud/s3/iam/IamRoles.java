@@ -2,20 +2,19 @@ package io.cyxcloud.s3.iam;
 
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
+import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityCommand.CreateEntity;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteEntity;
 import io.cyxcloud.events.identity.IdentityCommand.ReplaceDocument;
-import io.cyxcloud.events.state.EntityRow;
-import io.cyxcloud.s3.core.IsoTime;
-import io.cyxcloud.s3.core.UriCodec;
-import io.cyxcloud.s3.core.XmlWriter;
-import io.cyxcloud.s3.core.policy.TrustPolicy;
 import io.cyxcloud.s3.identity.AccessKeyPair;
+import io.cyxcloud.s3.policy.core.TrustPolicy;
+import io.cyxcloud.s3.protocol.core.IsoTime;
+import io.cyxcloud.s3.protocol.core.UriCodec;
+import io.cyxcloud.s3.protocol.core.XmlWriter;
+
 import java.util.Objects;
 
-/**
- * Implements the IAM actions on roles and their trust policies.
- */
+/** Implements the IAM actions on roles and their trust policies. */
 final class IamRoles {
     private IamRoles() {}
 

@@ -1,22 +1,21 @@
 package io.cyxcloud.s3.iam;
 
+import io.cyxcloud.events.identity.AccessKeyRow;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteUser;
 import io.cyxcloud.events.identity.IdentityCommand.SetAccessKeyStatus;
-import io.cyxcloud.events.state.AccessKeyRow;
-import io.cyxcloud.events.state.UserRow;
-import io.cyxcloud.s3.core.IsoTime;
-import io.cyxcloud.s3.core.XmlWriter;
+import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.s3.identity.AccessKeyPair;
+import io.cyxcloud.s3.protocol.core.IsoTime;
+import io.cyxcloud.s3.protocol.core.XmlWriter;
+
 import java.util.Comparator;
 import java.util.List;
 
-/**
- * Implements the IAM actions on users and their access keys.
- */
+/** Implements the IAM actions on users and their access keys. */
 final class IamUsers {
     private IamUsers() {}
 
@@ -128,9 +127,7 @@ final class IamUsers {
         var _ = call.execute(new DeleteAccessKey(call.commandId(), accessKey, call.nowMs()));
     }
 
-    /**
- * Returns the request's access key id, after checking that it belongs to the user.
- */
+    /** Returns the request's access key id, after checking that it belongs to the user. */
     private static String keyOf(IamCall call) {
         UserRow user = call.userOrCaller();
         String accessKey = call.form().required("AccessKeyId");

@@ -1,20 +1,17 @@
 package io.cyxcloud.s3.iam;
 
-import io.cyxcloud.events.state.EntityRow;
-import io.cyxcloud.events.state.UserRow;
-import io.cyxcloud.s3.core.IsoTime;
-import io.cyxcloud.s3.core.XmlWriter;
+import io.cyxcloud.events.identity.EntityRow;
+import io.cyxcloud.events.identity.UserRow;
+import io.cyxcloud.s3.protocol.core.IsoTime;
+import io.cyxcloud.s3.protocol.core.XmlWriter;
+
 import java.util.function.BiConsumer;
 
-/**
- * Writes the XML elements that several IAM responses share.
- */
+/** Writes the XML elements that several IAM responses share. */
 final class IamXml {
     private IamXml() {}
 
-    /**
- * Writes a page of members and the marker of the next page.
- */
+    /** Writes a page of members and the marker of the next page. */
     static <T> void page(
             XmlWriter out, String list, IamForm.Page<T> page, BiConsumer<XmlWriter, T> member) {
         out.open(list);

@@ -2,8 +2,7 @@ package io.cyxcloud.s3.iam;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
-import java.util.List;
+
 import org.jose4j.http.Get;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
 import org.jose4j.jwk.HttpsJwks;
@@ -15,8 +14,14 @@ import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.keys.resolvers.HttpsJwksVerificationKeyResolver;
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.util.List;
+
 /**
- * Verifies the tokens of one OpenID Connect issuer. Discovery runs when the first token arrives. Keys are cached for as long as the issuer allows. A token with an unknown key triggers a refresh, which is rate limited because such tokens need no authentication. Blocking and thread-safe.
+ * Verifies the tokens of one OpenID Connect issuer. Discovery runs when the first token arrives.
+ * Keys are cached for as long as the issuer allows. A token with an unknown key triggers a refresh,
+ * which is rate limited because such tokens need no authentication. Blocking and thread-safe.
+ *
  * @see <a href="https://openid.net/specs/openid-connect-discovery-1_0.html">Discovery 1.0</a>
  */
 final class OidcIssuer {
@@ -25,9 +30,7 @@ final class OidcIssuer {
     private static final int CONNECT_MS = 3_000;
     private static final int READ_MS = 5_000;
 
-    /**
- * The minimum interval between key refreshes, and the backoff after a failed discovery.
- */
+    /** The minimum interval between key refreshes, and the backoff after a failed discovery. */
     private static final long BACKOFF_MS = 5_000;
 
     private static final int SKEW_S_MAX = 60;
@@ -40,9 +43,10 @@ final class OidcIssuer {
     private long retryAtNs = System.nanoTime(); // guarded by this
 
     /**
- * Creates an issuer without contacting it.
- * @param audiences the accepted audiences; a token must name one of them
- */
+     * Creates an issuer without contacting it.
+     *
+     * @param audiences the accepted audiences; a token must name one of them
+     */
     OidcIssuer(String url, List<String> audiences) {
         this.url = url;
         this.audiences = List.copyOf(audiences);
@@ -57,9 +61,10 @@ final class OidcIssuer {
     }
 
     /**
- * Verifies a token's signature and validity, and returns its claims.
- * @throws IOException if discovery fails
- */
+     * Verifies a token's signature and validity, and returns its claims.
+     *
+     * @throws IOException if discovery fails
+     */
     JwtClaims verify(String token) throws IOException, InvalidJwtException {
         return consumer().processToClaims(token);
     }
@@ -68,7 +73,8 @@ final class OidcIssuer {
         JwtConsumer current = consumer;
         if (current == null) {
             if (retryAtNs - System.nanoTime() > 0) {
-                throw new IOException("discovery for " + url + " failed recently; try again in a few seconds");
+                throw new IOException(
+                        "discovery for " + url + " failed recently; try again in a few seconds");
             }
             try {
                 current = consumer(jwksUri());
@@ -86,7 +92,12 @@ final class OidcIssuer {
         JsonNode found = JSON.readTree(http.get(base + DISCOVERY).getBody());
         String keys = found.path("jwks_uri").asText();
         if (!found.path("issuer").asText().equals(url) || !WebIdentities.isSecure(keys)) {
-            throw new IOException(base + DISCOVERY + " does not name the issuer " + url + " and a secure jwks_uri");
+            throw new IOException(
+                    base
+                            + DISCOVERY
+                            + " does not name the issuer "
+                            + url
+                            + " and a secure jwks_uri");
         }
         return keys;
     }

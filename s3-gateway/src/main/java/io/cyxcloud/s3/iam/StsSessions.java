@@ -1,23 +1,19 @@
 package io.cyxcloud.s3.iam;
 
-import io.cyxcloud.events.state.EntityRow;
-import io.cyxcloud.s3.core.Credential;
-import io.cyxcloud.s3.core.IsoTime;
-import io.cyxcloud.s3.core.Session;
-import io.cyxcloud.s3.core.XmlWriter;
-import io.cyxcloud.s3.core.policy.ConditionKey;
-import io.cyxcloud.s3.core.policy.ConditionValues;
-import io.cyxcloud.s3.core.policy.TrustPolicy;
+import io.cyxcloud.events.identity.EntityRow;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.Session;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.s3.identity.SessionToken;
+import io.cyxcloud.s3.policy.core.ConditionKey;
+import io.cyxcloud.s3.policy.core.ConditionValues;
+import io.cyxcloud.s3.policy.core.TrustPolicy;
+import io.cyxcloud.s3.protocol.core.IsoTime;
+import io.cyxcloud.s3.protocol.core.XmlWriter;
 
-/**
- * Implements the STS actions for caller identity and temporary credentials.
- */
+/** Implements the STS actions for caller identity and temporary credentials. */
 final class StsSessions {
-    /**
- * 12 hours, AWS's maximum.
- */
+    /** 12 hours, AWS's maximum. */
     static final int ROLE_SECONDS_MAX = 43_200;
 
     private static final int ROLE_SECONDS_DEFAULT = 3_600;
@@ -74,7 +70,10 @@ final class StsSessions {
                         .filter(row -> caller.root() || trusts(row, call))
                         .orElseThrow(() -> call.unauthorized(request.arn()));
         Session callerSession = caller.session();
-        int secondsMax = callerSession == null ? ROLE_SECONDS_MAX : ROLE_SECONDS_DEFAULT; // AWS's limit for role chaining
+        int secondsMax =
+                callerSession == null
+                        ? ROLE_SECONDS_MAX
+                        : ROLE_SECONDS_DEFAULT; // AWS's limit for role chaining
         write(
                 call.directory(),
                 out,
@@ -121,9 +120,7 @@ final class StsSessions {
                 .close();
     }
 
-    /**
- * Returns the requested duration of a role session.
- */
+    /** Returns the requested duration of a role session. */
     static int roleSeconds(IamForm form, int max) {
         return seconds(form, ROLE_SECONDS_DEFAULT, max);
     }

@@ -1,10 +1,5 @@
 package io.cyxcloud.s3.iam;
 
-import java.io.IOException;
-import java.net.URI;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.MalformedClaimException;
 import org.jose4j.jwt.consumer.InvalidJwtException;
@@ -12,15 +7,20 @@ import org.jose4j.jwt.consumer.JwtConsumer;
 import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
 /**
- * Verifies web identity tokens against the configured OpenID Connect issuers. Blocking and thread-safe.
+ * Verifies web identity tokens against the configured OpenID Connect issuers. Blocking and
+ * thread-safe.
  */
 public final class WebIdentities {
     public static final WebIdentities NONE = new WebIdentities(Map.of());
 
-    /**
- * Parses a token without verifying it, only to find its issuer.
- */
+    /** Parses a token without verifying it, only to find its issuer. */
     private static final JwtConsumer UNVERIFIED_PARSER =
             new JwtConsumerBuilder()
                     .setSkipAllValidators()
@@ -31,22 +31,22 @@ public final class WebIdentities {
     private final Map<String, OidcIssuer> issuers = new TreeMap<>();
 
     /**
- * Registers the issuers. Their keys are fetched on first use.
- * @param audiences the accepted audiences, by issuer URL
- */
+     * Registers the issuers. Their keys are fetched on first use.
+     *
+     * @param audiences the accepted audiences, by issuer URL
+     */
     public WebIdentities(Map<String, List<String>> audiences) {
         audiences.forEach((url, names) -> {
             if (!isSecure(url) || names.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "issuer %s: expected an https URL and at least one audience".formatted(url));
+                        "issuer %s: expected an https URL and at least one audience"
+                                .formatted(url));
             }
             issuers.put(url, new OidcIssuer(url, names));
         });
     }
 
-    /**
- * Returns whether the URL is safe from interception: it uses TLS or a loopback address.
- */
+    /** Returns whether the URL is safe from interception: it uses TLS or a loopback address. */
     static boolean isSecure(String url) {
         try {
             URI uri = URI.create(url);
@@ -60,9 +60,10 @@ public final class WebIdentities {
     }
 
     /**
- * Verifies a token and returns its identity.
- * @throws IamException InvalidIdentityToken, ExpiredTokenException, IDPCommunicationError
- */
+     * Verifies a token and returns its identity.
+     *
+     * @throws IamException InvalidIdentityToken, ExpiredTokenException, IDPCommunicationError
+     */
     WebIdentity verify(String token) {
         try {
             String url = String.valueOf(UNVERIFIED_PARSER.processToClaims(token).getIssuer());

@@ -1,15 +1,17 @@
 package io.cyxcloud.s3.iam;
 
-import io.cyxcloud.events.state.EntityRow;
-import io.cyxcloud.s3.core.Session;
-import io.cyxcloud.s3.core.XmlWriter;
-import io.cyxcloud.s3.core.policy.ConditionValues;
-import io.cyxcloud.s3.core.policy.Requester;
-import io.cyxcloud.s3.core.policy.TrustPolicy;
+import io.cyxcloud.events.identity.EntityRow;
+import io.cyxcloud.s3.auth.core.Session;
+import io.cyxcloud.s3.policy.core.ConditionValues;
+import io.cyxcloud.s3.policy.core.Requester;
+import io.cyxcloud.s3.policy.core.TrustPolicy;
+import io.cyxcloud.s3.protocol.core.XmlWriter;
+
 import java.util.Set;
 
 /**
- * Implements STS AssumeRoleWithWebIdentity, which authenticates with an issuer's token instead of an access key.
+ * Implements STS AssumeRoleWithWebIdentity, which authenticates with an issuer's token instead of
+ * an access key.
  */
 final class WebIdentitySessions {
     static final String ACTION = "AssumeRoleWithWebIdentity";
@@ -20,10 +22,11 @@ final class WebIdentitySessions {
     private WebIdentitySessions() {}
 
     /**
- * Handles a request, which needs no signature.
- * @param values the request's global condition key values
- * @param nowMs the current time in Unix ms
- */
+     * Handles a request, which needs no signature.
+     *
+     * @param values the request's global condition key values
+     * @param nowMs the current time in Unix ms
+     */
     static void handle(
             IamForm form,
             IamDirectory directory,

@@ -1,4 +1,4 @@
-/** IAM's and STS's query APIs: users, groups, roles, policies, and temporary keys. */
+/** The IAM and STS query APIs: users, groups, roles, policies and temporary credentials. */
 @NullMarked
 package io.cyxcloud.s3.iam;
 

@@ -3,9 +3,7 @@ package io.cyxcloud.s3.identity;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/**
- * A randomly generated access key (100 bits) and its secret (238 bits).
- */
+/** A randomly generated access key (100 bits) and its secret (238 bits). */
 public record AccessKeyPair(String accessKey, String secret) {
     private static final int ACCESS_KEY_CHARS = 20;
     private static final int SECRET_CHARS = 40;
@@ -20,18 +18,14 @@ public record AccessKeyPair(String accessKey, String secret) {
                 text(random, UPPER, ACCESS_KEY_CHARS), text(random, MIXED, SECRET_CHARS));
     }
 
-    /**
- * Generates a unique random id of 64 hex digits.
- */
+    /** Generates a unique random id of 64 hex digits. */
     public static String newId() {
         byte[] id = new byte[ID_BYTES];
         new SecureRandom().nextBytes(id);
         return HexFormat.of().formatHex(id);
     }
 
-    /**
- * Omits the secret.
- */
+    /** Omits the secret. */
     @Override
     public String toString() {
         return "key pair of " + accessKey;

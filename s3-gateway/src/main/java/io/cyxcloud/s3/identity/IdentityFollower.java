@@ -5,16 +5,20 @@ import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.s3.core.AccessKeys;
-import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import io.cyxcloud.s3.auth.core.AccessKeys;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
 /**
- * Follows {@code cyx.identity-events} from the beginning on its own thread, and publishes the users to {@link UserCredentials} once it has caught up. If reading fails, the users are withdrawn until the topic has been read again, so that a deleted key is not accepted. Thread-safe.
+ * Follows {@code cyx.identity-events} from the beginning on its own thread, and publishes the users
+ * to {@link UserCredentials} once it has caught up. If reading fails, the users are withdrawn until
+ * the topic has been read again, so that a deleted key is not accepted. Thread-safe.
  */
 public final class IdentityFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityFollower.class);
@@ -28,9 +32,7 @@ public final class IdentityFollower implements AutoCloseable {
     private final IntegrityView integrity;
     private @Nullable EventTail<IdentityEvent> tail; // guarded by this
 
-    /**
- * Starts the follower thread.
- */
+    /** Starts the follower thread. */
     public IdentityFollower(KafkaAccess kafka, UserCredentials credentials) {
         this.kafka = kafka;
         this.credentials = credentials;
@@ -75,7 +77,8 @@ public final class IdentityFollower implements AutoCloseable {
                     LOG.error("cannot read users; only the root key is accepted: {}", e, e);
                 }
             } finally {
-                credentials.setUsers(null); // keys may be disabled while nothing is reading the topic
+                credentials.setUsers(
+                        null); // keys may be disabled while nothing is reading the topic
             }
             pause();
         }
@@ -93,7 +96,9 @@ public final class IdentityFollower implements AutoCloseable {
             }
             if (!reading.topicExists()) {
                 throw new IllegalStateException(
-                        "there is no topic " + Topics.IDENTITY_EVENTS.name() + "; run 'cyxcloud topics create'");
+                        "there is no topic "
+                                + Topics.IDENTITY_EVENTS.name()
+                                + "; run 'cyxcloud topics create'");
             }
             AccessKeys users = new AccessKeys();
             reading.drain((_, _, event) -> users.apply(event));

@@ -2,24 +2,26 @@ package io.cyxcloud.s3.identity;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.identity.EncryptedSecret;
-import io.cyxcloud.ingest.IngestException;
-import io.cyxcloud.ingest.seal.SecretCipher;
-import io.cyxcloud.s3.core.S3Error;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.SecretCipher;
+import io.cyxcloud.s3.protocol.core.S3Error;
+
 import java.util.Base64;
 
 /**
- * Encrypts session tokens in the same way as secrets in the event log, binding each to its access key. Thread-safe.
+ * Encrypts session tokens in the same way as secrets in the event log, binding each to its access
+ * key. Thread-safe.
  */
 public final class SessionTokens {
-    private static final AvroCodec<EncryptedSecret> CODEC = AvroCodec.forEvents(EncryptedSecret.class);
+    private static final AvroCodec<EncryptedSecret> CODEC =
+            AvroCodec.forEvents(EncryptedSecret.class);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /**
- * Separates the two domains, so that a logged secret cannot pass as a token or vice versa.
- */
+    /** Separates the two domains, so that a logged secret cannot pass as a token or vice versa. */
     private static final String SUBJECT = "session ";
 
     private final SecretCipher secrets;
@@ -28,9 +30,7 @@ public final class SessionTokens {
         this.secrets = secrets;
     }
 
-    /**
- * Returns the encrypted token in the form that clients send.
- */
+    /** Returns the encrypted token in the form that clients send. */
     public String encrypt(String accessKey, SessionToken token) {
         try {
             String text = JSON.writeValueAsString(token);
@@ -38,18 +38,21 @@ public final class SessionTokens {
                     .withoutPadding()
                     .encodeToString(CODEC.encode(secrets.encrypt(SUBJECT + accessKey, text)));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e); // unreachable: the token holds only strings and numbers
+            throw new IllegalStateException(
+                    e); // unreachable: the token holds only strings and numbers
         }
     }
 
     /**
- * Decrypts a token that {@link #encrypt} produced for this access key.
- * @throws io.cyxcloud.s3.core.S3Exception InvalidToken
- */
+     * Decrypts a token that {@link #encrypt} produced for this access key.
+     *
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception InvalidToken
+     */
     public SessionToken decrypt(String accessKey, String token) {
         try {
             EncryptedSecret encrypted = CODEC.decode(Base64.getUrlDecoder().decode(token));
-            return JSON.readValue(secrets.decrypt(SUBJECT + accessKey, encrypted), SessionToken.class);
+            return JSON.readValue(
+                    secrets.decrypt(SUBJECT + accessKey, encrypted), SessionToken.class);
         } catch (IllegalArgumentException
                 | UnreadableRecordException
                 | IngestException

@@ -1,19 +1,23 @@
 package io.cyxcloud.s3.identity;
 
 import io.cyxcloud.events.value.Quota;
-import io.cyxcloud.ingest.seal.SecretCipher;
-import io.cyxcloud.s3.core.AccessKeys;
-import io.cyxcloud.s3.core.Credential;
-import io.cyxcloud.s3.core.Credentials;
-import io.cyxcloud.s3.core.Owner;
-import io.cyxcloud.s3.core.S3Error;
-import io.cyxcloud.s3.core.Session;
-import io.cyxcloud.s3.core.policy.IdentityPolicies;
-import java.util.Optional;
+import io.cyxcloud.ingest.keys.SecretCipher;
+import io.cyxcloud.s3.auth.core.AccessKeys;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.Credentials;
+import io.cyxcloud.s3.auth.core.Session;
+import io.cyxcloud.s3.policy.core.IdentityPolicies;
+import io.cyxcloud.s3.protocol.core.Owner;
+import io.cyxcloud.s3.protocol.core.S3Error;
+
 import org.jspecify.annotations.Nullable;
 
+import java.util.Optional;
+
 /**
- * Resolves the root key and users' access keys. The root key always works. Until the users are loaded, other keys get ServiceUnavailable rather than being reported as unknown. Secrets are decrypted per request and not cached. Thread-safe.
+ * Resolves the root key and users' access keys. The root key always works. Until the users are
+ * loaded, other keys get ServiceUnavailable rather than being reported as unknown. Secrets are
+ * decrypted per request and not cached. Thread-safe.
  */
 public final class UserCredentials implements Credentials {
     private final Credential root;
@@ -28,9 +32,10 @@ public final class UserCredentials implements Credentials {
     }
 
     /**
- * Publishes the users.
- * @param known the live fold of identity events, or null if it is unavailable
- */
+     * Publishes the users.
+     *
+     * @param known the live fold of identity events, or null if it is unavailable
+     */
     public void setUsers(@Nullable AccessKeys known) {
         users = known;
     }
@@ -56,9 +61,7 @@ public final class UserCredentials implements Credentials {
                                 .with(known.policies(key)));
     }
 
-    /**
- * A temporary key is valid only while its source access key and its role, if any, exist.
- */
+    /** A temporary key is valid only while its source access key and its role, if any, exist. */
     @Override
     public Credential temporary(String accessKey, String token, long nowMs) {
         SessionToken known = tokens.decrypt(accessKey, token);

@@ -1,4 +1,4 @@
-/** The users of the log, as a gateway follows them. */
+/** The gateway's in-memory view of users and access keys, folded from the log. */
 @NullMarked
 package io.cyxcloud.s3.identity;
 

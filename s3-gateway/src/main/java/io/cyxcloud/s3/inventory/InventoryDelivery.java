@@ -2,15 +2,22 @@ package io.cyxcloud.s3.inventory;
 
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.codec.RecordDecoder;
-import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.log.GroupConsumer;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.placement.client.OutOfHistoryException;
-import io.cyxcloud.s3.core.S3Exception;
-import io.cyxcloud.s3.core.inventory.InventorySchedule;
-import io.cyxcloud.s3.core.inventory.InventorySchedule.DueReport;
-import io.cyxcloud.s3.handlers.InventoryWriter;
+import io.cyxcloud.placement.api.OutOfHistoryException;
+import io.cyxcloud.s3.inventory.core.InventorySchedule;
+import io.cyxcloud.s3.inventory.core.InventorySchedule.DueReport;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,15 +26,12 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Generates inventory reports when they are due. Only the gateway that is assigned the partition of {@code cyx.bucket-events} does so; it reads the topic from the beginning to learn the configurations. One report is generated at a time, on a separate thread, so that polling continues.
+ * Generates inventory reports when they are due. Only the gateway that is assigned the partition of
+ * {@code cyx.bucket-events} does so; it reads the topic from the beginning to learn the
+ * configurations. One report is generated at a time, on a separate thread, so that polling
+ * continues.
  */
 public final class InventoryDelivery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(InventoryDelivery.class);
@@ -49,9 +53,7 @@ public final class InventoryDelivery implements AutoCloseable {
     private InventorySchedule schedule = new InventorySchedule();
     private @Nullable RunningReport running;
 
-    /**
- * Starts the polling thread.
- */
+    /** Starts the polling thread. */
     public InventoryDelivery(KafkaAccess kafka, InventoryWriter writer) {
         this.kafka = kafka;
         this.writer = writer;
@@ -102,9 +104,7 @@ public final class InventoryDelivery implements AutoCloseable {
                         .allMatch(partition -> consumer.currentLag(partition).orElse(1) == 0);
     }
 
-    /**
- * Starts the next due report once the previous one has finished.
- */
+    /** Starts the next due report once the previous one has finished. */
     private void startNextReport() {
         if (running != null) {
             if (!running.finished().isDone()) {
@@ -121,9 +121,7 @@ public final class InventoryDelivery implements AutoCloseable {
         }
     }
 
-    /**
- * Generates a report. Returns false if it should be retried.
- */
+    /** Generates a report. Returns false if it should be retried. */
     private boolean generate(DueReport due) {
         try {
             writer.write(due);
@@ -144,9 +142,7 @@ public final class InventoryDelivery implements AutoCloseable {
         }
     }
 
-    /**
- * Drops the schedule on revocation. The next owner rebuilds it from the topic.
- */
+    /** Drops the schedule on revocation. The next owner rebuilds it from the topic. */
     private final class RebalanceListener implements ConsumerRebalanceListener {
         @Override
         public void onPartitionsRevoked(Collection<TopicPartition> partitions) {

@@ -1,4 +1,4 @@
-/** Makes the inventories that buckets want of themselves. */
+/** Handlers and background worker for S3 Inventory. */
 @NullMarked
 package io.cyxcloud.s3.inventory;
 

@@ -2,13 +2,7 @@ package io.cyxcloud.s3.notification;
 
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.notification.ObjectNotification;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ExecutionException;
+
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -17,8 +11,17 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+
 /**
- * Produces each message to a Kafka topic, keyed by bucket and object key. Creates the topic on first use.
+ * Produces each message to a Kafka topic, keyed by bucket and object key. Creates the topic on
+ * first use.
  */
 final class KafkaTarget implements NotificationSink {
     private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
@@ -78,9 +81,7 @@ final class KafkaTarget implements NotificationSink {
         producer.close(CLOSE_MAX);
     }
 
-    /**
- * Creates the topic with the brokers' default partition count and replication factor.
- */
+    /** Creates the topic with the brokers' default partition count and replication factor. */
     private synchronized void ensureTopic() throws ExecutionException, InterruptedException {
         if (exists) {
             return;

@@ -2,7 +2,10 @@ package io.cyxcloud.s3.notification;
 
 import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.notification.ObjectNotification;
-import io.cyxcloud.s3.core.notification.NotificationFormatter;
+import io.cyxcloud.s3.notification.core.NotificationFormatter;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,15 +19,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers batches of notifications to one target, in order per key and concurrently across keys. Failed deliveries are retried with exponential backoff until they succeed. Not thread-safe.
+ * Delivers batches of notifications to one target, in order per key and concurrently across keys.
+ * Failed deliveries are retried with exponential backoff until they succeed. Not thread-safe.
  */
 final class NotificationDeliverer implements AutoCloseable {
-    /**
- * The maximum number of keys that are delivered concurrently.
- */
+    /** The maximum number of keys that are delivered concurrently. */
     private static final int CONCURRENT_KEYS_MAX = 16;
 
     private record Key(String bucket, String key) {}
@@ -41,13 +42,13 @@ final class NotificationDeliverer implements AutoCloseable {
         this.backoff = backoff;
     }
 
-    /**
- * Blocks until the target has accepted the entire batch.
- */
+    /** Blocks until the target has accepted the entire batch. */
     void deliver(List<ObjectNotification> batch) throws InterruptedException {
         Map<Key, Queue<ObjectNotification>> pending = new LinkedHashMap<>();
         for (ObjectNotification notification : batch) {
-            pending.computeIfAbsent(new Key(notification.bucket(), notification.key()), _ -> new ArrayDeque<>())
+            pending.computeIfAbsent(
+                            new Key(notification.bucket(), notification.key()),
+                            _ -> new ArrayDeque<>())
                     .add(notification);
         }
         while (!pending.isEmpty()) {
@@ -60,8 +61,9 @@ final class NotificationDeliverer implements AutoCloseable {
     }
 
     /**
- * Attempts delivery and removes the accepted notifications. Stops at the first failure and returns it.
- */
+     * Attempts delivery and removes the accepted notifications. Stops at the first failure and
+     * returns it.
+     */
     private @Nullable IOException attempt(Iterable<Queue<ObjectNotification>> pending)
             throws InterruptedException {
         AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
@@ -79,9 +81,7 @@ final class NotificationDeliverer implements AutoCloseable {
         return failure.get();
     }
 
-    /**
- * Returns whether the target accepted all notifications of this key.
- */
+    /** Returns whether the target accepted all notifications of this key. */
     private boolean attempt(
             Queue<ObjectNotification> queue, AtomicReference<@Nullable IOException> failure)
             throws InterruptedException {

@@ -3,12 +3,14 @@ package io.cyxcloud.s3.notification;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.s3.notification.TargetAddress.KafkaTopic;
 import io.cyxcloud.s3.notification.TargetAddress.Webhook;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Delivers S3 event notifications to the configured targets, at least once and in order per key. Any number of processes can share the work.
+ * Delivers S3 event notifications to the configured targets, at least once and in order per key.
+ * Any number of processes can share the work.
  */
 public final class NotificationService implements AutoCloseable {
     private final List<TargetFeed> feeds = new ArrayList<>();
@@ -16,10 +18,11 @@ public final class NotificationService implements AutoCloseable {
     private NotificationService() {}
 
     /**
- * Starts one feed per target.
- * @param targets the target addresses by name
- * @param region the region to report in messages
- */
+     * Starts one feed per target.
+     *
+     * @param targets the target addresses by name
+     * @param region the region to report in messages
+     */
     public static NotificationService start(
             Map<String, TargetAddress> targets, KafkaAccess kafka, String region) {
         NotificationService notifications = new NotificationService();

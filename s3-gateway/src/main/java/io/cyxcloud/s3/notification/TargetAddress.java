@@ -3,31 +3,27 @@ package io.cyxcloud.s3.notification;
 import java.net.URI;
 import java.util.regex.Pattern;
 
-/**
- * The address of a notification target.
- */
+/** The address of a notification target. */
 public sealed interface TargetAddress {
-    /**
- * Receives each message as the body of a POST.
- */
+    /** Receives each message as the body of a POST. */
     record Webhook(URI uri) implements TargetAddress {}
 
-    /**
- * A topic in the Kafka cluster that holds the event log.
- */
+    /** A topic in the Kafka cluster that holds the event log. */
     record KafkaTopic(String name) implements TargetAddress {}
 
     /**
- * The prefix of the event log's topics. Client-controlled records there would break the cluster.
- */
+     * The prefix of the event log's topics. Client-controlled records there would break the
+     * cluster.
+     */
     String RESERVED_PREFIX = "cyx.";
 
     Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
 
     /**
- * Parses {@code http://HOST...}, {@code https://HOST...} or {@code kafka:TOPIC}.
- * @throws IllegalArgumentException if the text has another form or names a reserved topic
- */
+     * Parses {@code http://HOST...}, {@code https://HOST...} or {@code kafka:TOPIC}.
+     *
+     * @throws IllegalArgumentException if the text has another form or names a reserved topic
+     */
     static TargetAddress parse(String text) {
         URI uri = URI.create(text);
         String scheme = uri.getScheme() == null ? "" : uri.getScheme();
@@ -40,7 +36,8 @@ public sealed interface TargetAddress {
                     text + ": expected http://HOST/PATH, https://HOST/PATH or kafka:TOPIC");
         }
         if (topic.startsWith(RESERVED_PREFIX) || topic.startsWith("_")) {
-            throw new IllegalArgumentException(topic + " is reserved for internal use; choose another topic");
+            throw new IllegalArgumentException(
+                    topic + " is reserved for internal use; choose another topic");
         }
         return new KafkaTopic(topic);
     }

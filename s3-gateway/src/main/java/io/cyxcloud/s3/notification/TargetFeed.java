@@ -1,11 +1,21 @@
 package io.cyxcloud.s3.notification;
 
 import io.cyxcloud.events.codec.RecordDecoder;
-import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.log.GroupConsumer;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.topic.Topics;
+
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,19 +27,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Consumes and delivers one target's notifications. Each target has its own consumer group, so targets do not block each other. An offset is committed once the target has accepted everything before it.
- * 
- * <p>One thread keeps polling while another delivers, so an unavailable target does not evict the consumer from its group. When partitions are revoked, the delivery in flight is abandoned and the new owner repeats it.
+ * Consumes and delivers one target's notifications. Each target has its own consumer group, so
+ * targets do not block each other. An offset is committed once the target has accepted everything
+ * before it.
+ *
+ * <p>One thread keeps polling while another delivers, so an unavailable target does not evict the
+ * consumer from its group. When partitions are revoked, the delivery in flight is abandoned and the
+ * new owner repeats it.
  */
 final class TargetFeed implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TargetFeed.class);
@@ -51,9 +57,7 @@ final class TargetFeed implements AutoCloseable {
 
     private volatile @Nullable Future<?> currentDelivery;
 
-    /**
- * Starts the polling thread.
- */
+    /** Starts the polling thread. */
     TargetFeed(String name, NotificationSink target, KafkaAccess kafka, String region) {
         this.name = name;
         this.kafka = kafka;
@@ -68,7 +72,8 @@ final class TargetFeed implements AutoCloseable {
     public void close() {
         closing = true;
         backoff.close();
-        abandon(); // no interrupt: a consumer that does not leave its group cleanly delays the rebalance
+        abandon(); // no interrupt: a consumer that does not leave its group cleanly delays the
+                   // rebalance
         try {
             if (!thread.join(STOP_MAX)) {
                 LOG.warn("notification target {} did not stop within the shutdown timeout", name);
@@ -85,7 +90,8 @@ final class TargetFeed implements AutoCloseable {
         while (!closing) {
             try (KafkaConsumer<byte[], byte[]> consumer =
                     GroupConsumer.open(kafka, GROUP_PREFIX + name)) {
-                consumer.subscribe(List.of(Topics.NOTIFICATIONS.name()), new RebalanceListener(consumer));
+                consumer.subscribe(
+                        List.of(Topics.NOTIFICATIONS.name()), new RebalanceListener(consumer));
                 while (!closing) {
                     consumer.resume(consumer.paused());
                     ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_MAX);
@@ -105,8 +111,9 @@ final class TargetFeed implements AutoCloseable {
     }
 
     /**
- * Returns true once the target has accepted all records, or false if the delivery was abandoned.
- */
+     * Returns true once the target has accepted all records, or false if the delivery was
+     * abandoned.
+     */
     private boolean deliver(
             KafkaConsumer<byte[], byte[]> consumer, ConsumerRecords<byte[], byte[]> records)
             throws InterruptedException {
@@ -129,7 +136,11 @@ final class TargetFeed implements AutoCloseable {
                 if (closing) {
                     abandon();
                 }
-                var _ = consumer.poll(Duration.ZERO); // all partitions are paused; this poll only keeps the group membership
+                var _ =
+                        consumer.poll(
+                                Duration
+                                        .ZERO); // all partitions are paused; this poll only keeps
+                                                // the group membership
             } catch (CancellationException e) {
                 return false;
             } catch (ExecutionException e) {
@@ -142,7 +153,9 @@ final class TargetFeed implements AutoCloseable {
         List<ObjectNotification> matching = new ArrayList<>();
         for (ConsumerRecord<byte[], byte[]> record : records) {
             // A record of newer software throws, so its notification is not lost.
-            decoder.read(record).filter(event -> event.target().equals(name)).ifPresent(matching::add);
+            decoder.read(record)
+                    .filter(event -> event.target().equals(name))
+                    .ifPresent(matching::add);
         }
         return matching;
     }
@@ -154,9 +167,7 @@ final class TargetFeed implements AutoCloseable {
         }
     }
 
-    /**
- * Abandons the delivery in flight when partitions move between group members.
- */
+    /** Abandons the delivery in flight when partitions move between group members. */
     private final class RebalanceListener implements ConsumerRebalanceListener {
         private final KafkaConsumer<byte[], byte[]> consumer;
 
@@ -170,8 +181,8 @@ final class TargetFeed implements AutoCloseable {
         }
 
         /**
- * Pauses new partitions, so that no records arrive before an abandoned delivery is noticed.
- */
+         * Pauses new partitions, so that no records arrive before an abandoned delivery is noticed.
+         */
         @Override
         public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
             consumer.pause(partitions);

@@ -1,6 +1,7 @@
 package io.cyxcloud.s3.notification;
 
 import io.cyxcloud.events.notification.ObjectNotification;
+
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -10,9 +11,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 
-/**
- * POSTs each message to a URL. Any 2xx response counts as delivered.
- */
+/** POSTs each message to a URL. Any 2xx response counts as delivered. */
 final class WebhookTarget implements NotificationSink {
     private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(30);

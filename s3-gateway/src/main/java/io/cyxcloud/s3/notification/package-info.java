@@ -1,4 +1,4 @@
-/** Tells others what happens to objects: {@code cyx.notifications} is read and delivered. */
+/** Handlers for notification configuration, and delivery to webhooks and Kafka topics. */
 @NullMarked
 package io.cyxcloud.s3.notification;
 

@@ -3,17 +3,19 @@ package io.cyxcloud.s3.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.s3.GatewayConfig;
+import io.cyxcloud.s3.config.GatewayConfig;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.ServerSSLOptions;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class EndpointTlsTest {
     @TempDir private Path directory;

@@ -2,7 +2,8 @@ package io.cyxcloud.s3.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.s3.GatewayConfig;
+import io.cyxcloud.s3.config.GatewayConfig;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -54,9 +55,7 @@ public record PemPair(X509Certificate certificate, String chainPem, String keyPe
                 pem("PRIVATE KEY", keys.getKey("a", PASSWORD.toCharArray()).getEncoded()));
     }
 
-    /**
- * Writes the endpoint's certificate and key files, each atomically.
- */
+    /** Writes the endpoint's certificate and key files, each atomically. */
     public GatewayConfig.Tls write(Path directory) throws IOException {
         return new GatewayConfig.Tls(
                 replace(directory.resolve("endpoint.crt"), chainPem),

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.s3.TokenIssuer;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests token verification against an issuer served over HTTP.
- */
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/** Tests token verification against an issuer served over HTTP. */
 class WebIdentitiesTest {
     private TokenIssuer issuer;
     private WebIdentities identities;

@@ -3,18 +3,20 @@ package io.cyxcloud.s3.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.ingest.seal.SecretCipher;
-import io.cyxcloud.s3.core.AccessKeys;
-import io.cyxcloud.s3.core.Credential;
-import io.cyxcloud.s3.core.S3Exception;
-import io.cyxcloud.s3.core.Session;
-import java.io.IOException;
-import java.nio.file.Path;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.SecretCipher;
+import io.cyxcloud.s3.auth.core.AccessKeys;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.Session;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
 
 class SessionTokensTest {
     private static final Credential ROOT = Credential.root("ROOTKEY", "secret", "root-id", "root");
@@ -54,7 +56,8 @@ class SessionTokensTest {
         String encrypted = tokens.encrypt(KEY, token);
         assertThat(tokens.decrypt(KEY, encrypted)).isEqualTo(token);
         assertRejected("InvalidToken", () -> tokens.decrypt("ANOTHERKEY", encrypted));
-        for (String malformed : new String[] {"", "x", "AAAA", encrypted.substring(9), "%" + encrypted}) {
+        for (String malformed :
+                new String[] {"", "x", "AAAA", encrypted.substring(9), "%" + encrypted}) {
             assertRejected("InvalidToken", () -> tokens.decrypt(KEY, malformed));
         }
     }

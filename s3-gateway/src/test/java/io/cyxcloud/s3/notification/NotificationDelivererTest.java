@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.sun.net.httpserver.HttpServer;
+
 import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.notification.EventType;
 import io.cyxcloud.events.notification.ObjectNotification;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -15,9 +21,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class NotificationDelivererTest {
     private static ObjectNotification notification(String key, long sequencer) {
@@ -35,9 +38,7 @@ class NotificationDelivererTest {
                 0);
     }
 
-    /**
- * Every third request fails. Nothing is lost, and each key's notifications stay in order.
- */
+    /** Every third request fails. Nothing is lost, and each key's notifications stay in order. */
     @Test
     void retriesFailingWebhookInOrder() throws Exception {
         List<String> delivered = Collections.synchronizedList(new ArrayList<>());
@@ -67,14 +68,18 @@ class NotificationDelivererTest {
         }
         try (WebhookTarget webhook = new WebhookTarget(uri);
                 RestartBackoff backoff = new RestartBackoff("test");
-                NotificationDeliverer deliveries = new NotificationDeliverer(webhook, "us-east-1", backoff)) {
+                NotificationDeliverer deliveries =
+                        new NotificationDeliverer(webhook, "us-east-1", backoff)) {
             deliveries.deliver(batch);
         } finally {
             server.stop(0);
         }
         assertThat(delivered).hasSize(batch.size());
         for (String key : List.of("a", "b")) {
-            assertThat(delivered.stream().filter(m -> m.contains("\"key\":\"" + key + "\"")).toList())
+            assertThat(
+                            delivered.stream()
+                                    .filter(m -> m.contains("\"key\":\"" + key + "\""))
+                                    .toList())
                     .hasSize(6)
                     .isSorted();
         }

@@ -2,36 +2,36 @@ package io.cyxcloud.repair.core.balance;
 
 /**
  * Thresholds and rate limits of rebalancing.
- * @param skewBegin rebalancing starts when a node's utilization differs from the cluster's by more than this; 0 to 1
- * @param skewEnd rebalancing stops when no node differs by more than this, which is below {@code skewBegin} for hysteresis; also the minimum difference between the two nodes of a move
+ *
+ * @param skewBegin rebalancing starts when a node's utilization differs from the cluster's by more
+ *     than this; 0 to 1
+ * @param skewEnd rebalancing stops when no node differs by more than this, which is below {@code
+ *     skewBegin} for hysteresis; also the minimum difference between the two nodes of a move
  * @param bytesPerHour bytes that one node sends plus receives per hour
  * @param linkBytesPerHour bytes that one datacenter sends to plus receives from others per hour
  */
 public record BalanceLimits(
         double skewBegin, double skewEnd, long bytesPerHour, long linkBytesPerHour) {
-    /**
- * 10 GB per hour is 2.8 MB/s, about 1 % of the throughput of a disk or a 10 Gbit/s link.
- */
+    /** 10 GB per hour is 2.8 MB/s, about 1 % of the throughput of a disk or a 10 Gbit/s link. */
     public static final BalanceLimits DEFAULT = of(0.05, 10_000_000_000L, 100_000_000_000L);
 
     public BalanceLimits {
         if (!(skewEnd > 0 && skewEnd < skewBegin && skewBegin <= 1)
                 || bytesPerHour < 1
                 || linkBytesPerHour < 1) {
-            throw new IllegalArgumentException("expected 0 < skewEnd < skewBegin <= 1 and positive rate limits: " + this);
+            throw new IllegalArgumentException(
+                    "expected 0 < skewEnd < skewBegin <= 1 and positive rate limits: " + this);
         }
     }
 
-    /**
- * Returns limits that stop rebalancing at half of the starting skew.
- */
+    /** Returns limits that stop rebalancing at half of the starting skew. */
     public static BalanceLimits of(double skewBegin, long bytesPerHour, long linkBytesPerHour) {
         return new BalanceLimits(skewBegin, skewBegin / 2, bytesPerHour, linkBytesPerHour);
     }
 
     /**
- * Returns whether the skew calls for rebalancing, given whether rebalancing was already active.
- */
+     * Returns whether the skew calls for rebalancing, given whether rebalancing was already active.
+     */
     public boolean isSkewed(boolean wasSkewed, double skew) {
         return skew > (wasSkewed ? skewEnd : skewBegin);
     }

@@ -5,6 +5,7 @@ import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.repair.core.RepairCluster;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -15,9 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/**
- * The distribution of a fully redundant chunk's shards over nodes. Immutable.
- */
+/** The distribution of a fully redundant chunk's shards over nodes. Immutable. */
 final class ChunkSpread {
     private final Map<Integer, NodeInfo> nodes;
     private final boolean hasSpares;
@@ -36,8 +35,10 @@ final class ChunkSpread {
     }
 
     /**
- * Returns the distribution, or empty if a shard is moving or has no acknowledged copy. If a shard has several copies, the best placed one counts. Unacknowledged extra copies are ignored, because their write completed without them.
- */
+     * Returns the distribution, or empty if a shard is moving or has no acknowledged copy. If a
+     * shard has several copies, the best placed one counts. Unacknowledged extra copies are
+     * ignored, because their write completed without them.
+     */
     static Optional<ChunkSpread> of(ChunkLocation chunk, RepairCluster cluster) {
         int total = chunk.scheme().totalShards();
         if (chunk.health().availableCount() < total || !chunk.health().draining().isEmpty()) {
@@ -62,9 +63,7 @@ final class ChunkSpread {
                 new ChunkSpread(best(copies), hasSpares, rules, cluster.perDatacenterMax(rules)));
     }
 
-    /**
- * Picks one copy per shard, preferring an unshared node and then the emptiest datacenter.
- */
+    /** Picks one copy per shard, preferring an unshared node and then the emptiest datacenter. */
     private static Map<Integer, NodeInfo> best(Map<Integer, List<NodeInfo>> copies) {
         Map<Integer, NodeInfo> chosen = new TreeMap<>();
         Comparator<NodeInfo> order =
@@ -85,16 +84,12 @@ final class ChunkSpread {
         return a.location().datacenter().equals(b.location().datacenter());
     }
 
-    /**
- * Returns whether a shard has extra copies that are yet to be deleted.
- */
+    /** Returns whether a shard has extra copies that are yet to be deleted. */
     boolean hasSpares() {
         return hasSpares;
     }
 
-    /**
- * Returns the node of a shard in {@link #indexes}.
- */
+    /** Returns the node of a shard in {@link #indexes}. */
     NodeInfo node(int index) {
         NodeInfo node = nodes.get(index);
         if (node == null) {
@@ -103,16 +98,12 @@ final class ChunkSpread {
         return node;
     }
 
-    /**
- * Returns the shard indexes in ascending order.
- */
+    /** Returns the shard indexes in ascending order. */
     List<Integer> indexes() {
         return List.copyOf(nodes.keySet());
     }
 
-    /**
- * Returns the shards in datacenters outside the chunk's region.
- */
+    /** Returns the shards in datacenters outside the chunk's region. */
     List<Integer> outsideRegion() {
         return nodes.keySet().stream().filter(index -> !isAllowed(node(index))).toList();
     }
@@ -121,9 +112,7 @@ final class ChunkSpread {
         return rules.allows(node.location().datacenter());
     }
 
-    /**
- * Returns all but the first shard of each node that holds several.
- */
+    /** Returns all but the first shard of each node that holds several. */
     List<Integer> onSharedNodes() {
         List<Integer> found = new ArrayList<>();
         nodes.forEach((index, node) -> {
@@ -135,9 +124,7 @@ final class ChunkSpread {
         return found;
     }
 
-    /**
- * Returns all shards in datacenters that exceed the class's limit, most crowded first.
- */
+    /** Returns all shards in datacenters that exceed the class's limit, most crowded first. */
     List<Integer> inCrowdedDatacenters() {
         Map<String, List<Integer>> shards =
                 nodes.keySet().stream()
@@ -154,8 +141,9 @@ final class ChunkSpread {
     }
 
     /**
- * Returns whether the shard may move to the target: the node holds no shard of the chunk, and its datacenter is allowed and below its limit.
- */
+     * Returns whether the shard may move to the target: the node holds no shard of the chunk, and
+     * its datacenter is allowed and below its limit.
+     */
     boolean canPlace(int index, NodeInfo target) {
         return isAllowed(target)
                 && nodes.values().stream().noneMatch(node -> isSame(node, target))
@@ -163,8 +151,9 @@ final class ChunkSpread {
     }
 
     /**
- * Returns whether the shard would share its rack with more shards on the target than it does now.
- */
+     * Returns whether the shard would share its rack with more shards on the target than it does
+     * now.
+     */
     boolean crowdsRack(int index, NodeInfo target) {
         return othersInRack(index, target) > othersInRack(index, node(index));
     }

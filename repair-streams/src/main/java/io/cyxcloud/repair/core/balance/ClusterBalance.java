@@ -3,6 +3,7 @@ package io.cyxcloud.repair.core.balance;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
+
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -13,7 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The utilization (used bytes over capacity) of the nodes that take part in rebalancing. Only writable nodes take part, except those that are receiving the shards of a node they replace. Immutable.
+ * The utilization (used bytes over capacity) of the nodes that take part in rebalancing. Only
+ * writable nodes take part, except those that are receiving the shards of a node they replace.
+ * Immutable.
  */
 public final class ClusterBalance {
     private record Usage(long usedBytes, long capacityBytes) {
@@ -37,9 +40,10 @@ public final class ClusterBalance {
     }
 
     /**
- * Returns a snapshot of the cluster's balance.
- * @param usedBytes usage per node; nodes without an entry do not take part
- */
+     * Returns a snapshot of the cluster's balance.
+     *
+     * @param usedBytes usage per node; nodes without an entry do not take part
+     */
     public static ClusterBalance of(ClusterMap map, Map<NodeId, Long> usedBytes) {
         Map<NodeId, Usage> usages = new TreeMap<>();
         Set<NodeId> successors =
@@ -58,9 +62,7 @@ public final class ClusterBalance {
         return new ClusterBalance(usages);
     }
 
-    /**
- * Returns the balance after a move between two participating nodes.
- */
+    /** Returns the balance after a move between two participating nodes. */
     public ClusterBalance withMove(NodeId from, NodeId to, long bytes) {
         Map<NodeId, Usage> moved = new TreeMap<>(usages);
         Map<NodeId, Long> changes = new HashMap<>(Map.of(from, -bytes, to, bytes));
@@ -71,16 +73,12 @@ public final class ClusterBalance {
         return new ClusterBalance(moved);
     }
 
-    /**
- * Returns the combined utilization of all participating nodes, 0 to 1.
- */
+    /** Returns the combined utilization of all participating nodes, 0 to 1. */
     public double clusterUtilization() {
         return clusterUtilization;
     }
 
-    /**
- * Returns the utilization of each participating node, ordered by id.
- */
+    /** Returns the utilization of each participating node, ordered by id. */
     public Map<NodeId, Double> utilizations() {
         Map<NodeId, Double> utilizations = new TreeMap<>();
         usages.forEach((node, usage) -> utilizations.put(node, usage.utilization()));
@@ -88,8 +86,8 @@ public final class ClusterBalance {
     }
 
     /**
- * Returns the largest deviation of a node's utilization from the cluster's, or 0 without nodes.
- */
+     * Returns the largest deviation of a node's utilization from the cluster's, or 0 without nodes.
+     */
     public double skew() {
         return usages.values().stream()
                 .mapToDouble(usage -> Math.abs(usage.utilization() - clusterUtilization))
@@ -98,8 +96,9 @@ public final class ClusterBalance {
     }
 
     /**
- * Returns the nodes whose utilization exceeds the lowest by more than {@code difference}, fullest first.
- */
+     * Returns the nodes whose utilization exceeds the lowest by more than {@code difference},
+     * fullest first.
+     */
     public List<NodeId> sources(double difference) {
         double least = usages.values().stream().mapToDouble(Usage::utilization).min().orElse(0);
         return usages.keySet().stream()
@@ -114,16 +113,15 @@ public final class ClusterBalance {
         return usages.containsKey(node);
     }
 
-    /**
- * Returns the utilization of a participating node.
- */
+    /** Returns the utilization of a participating node. */
     double utilization(NodeId node) {
         return usageOf(node).utilization();
     }
 
     /**
- * Returns whether the source is fuller than the target by more than {@code difference}, and is no emptier after the move. Such a move is never worth reversing.
- */
+     * Returns whether the source is fuller than the target by more than {@code difference}, and is
+     * no emptier after the move. Such a move is never worth reversing.
+     */
     boolean improvesBalance(NodeId from, NodeId to, long bytes, double difference) {
         return utilization(from) - utilization(to) > difference
                 && usageOf(from).utilizationWith(-bytes) >= usageOf(to).utilizationWith(bytes);

@@ -4,6 +4,7 @@ import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.state.ShardMove;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
+
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,39 +12,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tracks ordered moves that are not known to have ended, oldest first. Node usage reports do not reflect them yet. Not thread-safe; the caller supplies the time.
+ * Tracks ordered moves that are not known to have ended, oldest first. Node usage reports do not
+ * reflect them yet. Not thread-safe; the caller supplies the time.
  */
 public final class InFlightMoves {
-    /**
- * A few seconds of work for 100 nodes. More moves would only queue up.
- */
+    /** A few seconds of work for 100 nodes. More moves would only queue up. */
     static final int COUNT_MAX = 256;
 
-    /**
- * Interval between checks of a move, which matches the heartbeat interval.
- */
+    /** Interval between checks of a move, which matches the heartbeat interval. */
     static final long CHECK_INTERVAL_MS = 1_000;
 
-    /**
- * A copy takes seconds, so a move this old is waiting for a node that accepts no shards.
- */
+    /** A copy takes seconds, so a move this old is waiting for a node that accepts no shards. */
     public static final long TIMEOUT_MS = 600_000;
 
-    /**
- * The result of checking a move.
- */
+    /** The result of checking a move. */
     public enum Progress {
-        /**
- * The move is still in flight.
- */
+        /** The move is still in flight. */
         IN_FLIGHT,
-        /**
- * The move has ended, and the nodes' next reports will reflect it.
- */
+        /** The move has ended, and the nodes' next reports will reflect it. */
         ENDED,
-        /**
- * The move took too long, and the shard should stay on its source.
- */
+        /** The move took too long, and the shard should stay on its source. */
         TIMED_OUT
     }
 
@@ -71,9 +59,7 @@ public final class InFlightMoves {
         moves.put(chunk, new TrackedMove(move, bytes, nowMs, nowMs + CHECK_INTERVAL_MS));
     }
 
-    /**
- * Returns the chunks whose move is due for a check.
- */
+    /** Returns the chunks whose move is due for a check. */
     public List<ChunkId> due(long nowMs) {
         return moves.entrySet().stream()
                 .filter(move -> move.getValue().nextCheckMs() <= nowMs)
@@ -81,17 +67,16 @@ public final class InFlightMoves {
                 .toList();
     }
 
-    /**
- * Returns the in-flight move of a chunk, which must have one.
- */
+    /** Returns the in-flight move of a chunk, which must have one. */
     public ShardMove move(ChunkId chunk) {
         return tracked(chunk).move();
     }
 
     /**
- * Updates a move from the chunk's current location, and removes it if it ended or timed out.
- * @param location empty if the chunk is no longer referenced
- */
+     * Updates a move from the chunk's current location, and removes it if it ended or timed out.
+     *
+     * @param location empty if the chunk is no longer referenced
+     */
     public Progress update(ChunkId chunk, Optional<ChunkLocation> location, long nowMs) {
         TrackedMove tracked = tracked(chunk);
         if (location.isEmpty() || isDone(tracked.move(), location.get())) {
@@ -106,9 +91,7 @@ public final class InFlightMoves {
         return Progress.IN_FLIGHT;
     }
 
-    /**
- * Returns the reported usage per node, adjusted for the in-flight moves.
- */
+    /** Returns the reported usage per node, adjusted for the in-flight moves. */
     public Map<NodeId, Long> projectedUsage(Map<NodeId, Long> usedBytes) {
         Map<NodeId, Long> projected = new HashMap<>(usedBytes);
         for (TrackedMove tracked : moves.values()) {
@@ -122,9 +105,7 @@ public final class InFlightMoves {
         moves.clear();
     }
 
-    /**
- * Returns whether the source node no longer holds the shard.
- */
+    /** Returns whether the source node no longer holds the shard. */
     public static boolean isDone(ShardMove move, ChunkLocation location) {
         return location.shards().stream()
                 .filter(shard -> shard.index() == move.index() && shard.acknowledged())

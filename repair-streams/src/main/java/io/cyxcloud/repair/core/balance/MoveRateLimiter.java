@@ -3,22 +3,23 @@ package io.cyxcloud.repair.core.balance;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
+
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Token buckets that hold each node and each datacenter link to its hourly move budget. A bucket refills steadily and holds half a second of budget, so a rebalancer that steps five times per second loses none, and readers do not notice the start of a move. A move is allowed while any tokens remain, and its overdraft is repaid before the next move. Not thread-safe; the caller supplies the time.
+ * Token buckets that hold each node and each datacenter link to its hourly move budget. A bucket
+ * refills steadily and holds half a second of budget, so a rebalancer that steps five times per
+ * second loses none, and readers do not notice the start of a move. A move is allowed while any
+ * tokens remain, and its overdraft is repaid before the next move. Not thread-safe; the caller
+ * supplies the time.
  */
 public final class MoveRateLimiter {
-    /**
- * The burst allowed to an idle node, as a duration of its budget.
- */
+    /** The burst allowed to an idle node, as a duration of its budget. */
     private static final long BURST_MS = 500;
 
-    /**
- * Tracks per key the bytes consumed and not yet refilled.
- */
+    /** Tracks per key the bytes consumed and not yet refilled. */
     private static final class TokenBuckets<K> {
         private static final double HOUR_MS = 3_600_000;
         private final double bytesPerMs;
@@ -54,19 +55,21 @@ public final class MoveRateLimiter {
     private long nowMs;
 
     /**
- * Creates a limiter with full buckets, at time 0.
- * @param bytesPerHour limit per node
- * @param linkBytesPerHour limit per datacenter, inbound plus outbound
- */
+     * Creates a limiter with full buckets, at time 0.
+     *
+     * @param bytesPerHour limit per node
+     * @param linkBytesPerHour limit per datacenter, inbound plus outbound
+     */
     public MoveRateLimiter(long bytesPerHour, long linkBytesPerHour) {
         this.nodes = new TokenBuckets<>(bytesPerHour);
         this.links = new TokenBuckets<>(linkBytesPerHour);
     }
 
     /**
- * Refills the buckets up to the given time. A clock that moves backwards adds nothing.
- * @param throttle scales the refill rate
- */
+     * Refills the buckets up to the given time. A clock that moves backwards adds nothing.
+     *
+     * @param throttle scales the refill rate
+     */
     public void advance(long toMs, BackgroundThrottle throttle) {
         long ms = Math.max(0, toMs - nowMs);
         nowMs = toMs;
@@ -74,27 +77,22 @@ public final class MoveRateLimiter {
         links.advance(ms, _ -> throttle.ofCluster());
     }
 
-    /**
- * Returns whether the node may send or receive a shard now.
- */
+    /** Returns whether the node may send or receive a shard now. */
     public boolean permits(NodeId node) {
         return nodes.permits(node);
     }
 
-    /**
- * Returns whether a shard may move between the two nodes now.
- */
+    /** Returns whether a shard may move between the two nodes now. */
     boolean permits(NodeInfo from, NodeInfo to) {
         String sourceDatacenter = from.location().datacenter();
         String targetDatacenter = to.location().datacenter();
         return permits(from.id())
                 && permits(to.id())
-                && (sourceDatacenter.equals(targetDatacenter) || (links.permits(sourceDatacenter) && links.permits(targetDatacenter)));
+                && (sourceDatacenter.equals(targetDatacenter)
+                        || (links.permits(sourceDatacenter) && links.permits(targetDatacenter)));
     }
 
-    /**
- * Charges a move to both nodes and, if it crosses datacenters, to both links.
- */
+    /** Charges a move to both nodes and, if it crosses datacenters, to both links. */
     public void consume(NodeInfo from, NodeInfo to, long bytes) {
         nodes.consume(from.id(), bytes);
         nodes.consume(to.id(), bytes);
@@ -106,9 +104,7 @@ public final class MoveRateLimiter {
         }
     }
 
-    /**
- * Empties the buckets of a node whose recent moves are unknown.
- */
+    /** Empties the buckets of a node whose recent moves are unknown. */
     public void consumeBurst(NodeInfo node) {
         nodes.consumeBurst(node.id());
         links.consumeBurst(node.location().datacenter());

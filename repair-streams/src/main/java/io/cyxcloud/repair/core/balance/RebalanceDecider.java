@@ -8,24 +8,29 @@ import io.cyxcloud.repair.core.balance.RebalanceDecision.Move;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Reason;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Stay;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.StayReason;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Decides whether to move a shard of a chunk, one shard at a time. It is a pure function that runs a chain of checks, and the first check that applies decides.
- * 
- * <p>Placement rule violations are fixed first, regardless of skew. To reduce skew, a shard moves from the fullest node to the emptiest eligible one. The two must differ by more than the stop threshold, and the source must not end up emptier than the target, which prevents oscillation.
+ * Decides whether to move a shard of a chunk, one shard at a time. It is a pure function that runs
+ * a chain of checks, and the first check that applies decides.
+ *
+ * <p>Placement rule violations are fixed first, regardless of skew. To reduce skew, a shard moves
+ * from the fullest node to the emptiest eligible one. The two must differ by more than the stop
+ * threshold, and the source must not end up emptier than the target, which prevents oscillation.
  */
 public final class RebalanceDecider {
     private RebalanceDecider() {}
 
     /**
- * Returns the next action for the chunk.
- * @param balance node utilization, with in-flight moves counted at their targets
- * @param isSkewed whether moves to reduce skew are enabled
- */
+     * Returns the next action for the chunk.
+     *
+     * @param balance node utilization, with in-flight moves counted at their targets
+     * @param isSkewed whether moves to reduce skew are enabled
+     */
     public static RebalanceDecision decide(
             ChunkLocation chunk,
             RepairCluster cluster,
@@ -60,9 +65,7 @@ public final class RebalanceDecider {
         return isSkewed ? search.reduceSkew(limits.skewEnd()) : new Stay(StayReason.IN_PLACE);
     }
 
-    /**
- * Searches the candidate shards for the first valid move within the rate limits.
- */
+    /** Searches the candidate shards for the first valid move within the rate limits. */
     private record Search(
             ChunkSpread spread,
             RepairCluster cluster,
@@ -124,9 +127,7 @@ public final class RebalanceDecider {
             return new Stay(isAnyMove ? StayReason.BUDGET : StayReason.NO_TARGET);
         }
 
-        /**
- * Returns the best target, preferring nodes that the rate limiter permits.
- */
+        /** Returns the best target, preferring nodes that the rate limiter permits. */
         private Optional<NodeInfo> target(
                 int index, Predicate<NodeInfo> good, Comparator<NodeInfo> order) {
             return cluster.writableNodes()

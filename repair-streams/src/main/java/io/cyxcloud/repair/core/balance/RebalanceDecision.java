@@ -2,35 +2,21 @@ package io.cyxcloud.repair.core.balance;
 
 import io.cyxcloud.events.value.NodeId;
 
-/**
- * The next rebalancing action for a chunk.
- */
+/** The next rebalancing action for a chunk. */
 public sealed interface RebalanceDecision {
-    /**
- * Move a shard to another node.
- */
+    /** Move a shard to another node. */
     record Move(int index, NodeId from, NodeId to, Reason reason) implements RebalanceDecision {}
 
-    /**
- * Move nothing for now.
- */
+    /** Move nothing for now. */
     record Stay(StayReason reason) implements RebalanceDecision {}
 
-    /**
- * The reason for a move.
- */
+    /** The reason for a move. */
     enum Reason {
-        /**
- * The shard is outside the region to which its bucket is bound.
- */
+        /** The shard is outside the region to which its bucket is bound. */
         OUTSIDE_REGION("it was outside of its bucket's region"),
-        /**
- * Losing one node would lose two shards.
- */
+        /** Losing one node would lose two shards. */
         SHARED_NODE("two shards were on one node"),
-        /**
- * Losing one datacenter would lose more shards than the class allows.
- */
+        /** Losing one datacenter would lose more shards than the class allows. */
         CROWDED_DATACENTER("too many shards were in one datacenter"),
         /** The node is fuller than others. */
         SKEW("to balance the nodes");
@@ -41,37 +27,26 @@ public sealed interface RebalanceDecision {
             this.text = text;
         }
 
-        /**
- * Returns a human-readable description.
- */
+        /** Returns a human-readable description. */
         public String text() {
             return text;
         }
     }
 
-    /**
- * The reason why nothing is moved.
- */
+    /** The reason why nothing is moved. */
     enum StayReason {
-        /**
- * An operator paused rebalancing.
- */
+        /** An operator paused rebalancing. */
         PAUSED,
         /**
- * A shard is missing, moving or duplicated. Repair or garbage collection handles that first.
- */
+         * A shard is missing, moving or duplicated. Repair or garbage collection handles that
+         * first.
+         */
         UNSETTLED,
-        /**
- * The chunk satisfies its placement rules and no move is needed.
- */
+        /** The chunk satisfies its placement rules and no move is needed. */
         IN_PLACE,
-        /**
- * The chunk violates a rule or a node is too full, but no other node is eligible.
- */
+        /** The chunk violates a rule or a node is too full, but no other node is eligible. */
         NO_TARGET,
-        /**
- * The nodes have reached their rate limit.
- */
+        /** The nodes have reached their rate limit. */
         BUDGET
     }
 }

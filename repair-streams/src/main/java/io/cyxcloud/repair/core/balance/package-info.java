@@ -1,4 +1,4 @@
-/** Which shards are moved to other nodes, and how fast. Pure. */
+/** Decides which shards to move, and at which rate. Pure. */
 @NullMarked
 package io.cyxcloud.repair.core.balance;
 

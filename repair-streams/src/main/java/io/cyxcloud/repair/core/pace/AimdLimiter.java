@@ -3,35 +3,37 @@ package io.cyxcloud.repair.core.pace;
 import java.util.Arrays;
 
 /**
- * Adapts a budget fraction to read latency by additive increase and multiplicative decrease, as in TCP. The fraction grows while latency stays near its baseline and shrinks when latency rises.
- * 
- * <p>The baseline is the best of the last ten minutes that had reads, as in delay-based congestion control (LEDBAT, RFC 6817). A lasting foreground load thus becomes the baseline within ten minutes, and background work yields until then. Nothing is throttled in the first minute. Not thread-safe; the caller supplies the time.
+ * Adapts a budget fraction to read latency by additive increase and multiplicative decrease, as in
+ * TCP. The fraction grows while latency stays near its baseline and shrinks when latency rises.
+ *
+ * <p>The baseline is the best of the last ten minutes that had reads, as in delay-based congestion
+ * control (LEDBAT, RFC 6817). A lasting foreground load thus becomes the baseline within ten
+ * minutes, and background work yields until then. Nothing is throttled in the first minute. Not
+ * thread-safe; the caller supplies the time.
  */
 final class AimdLimiter {
     /**
- * Interval between adjustments. It spans enough heartbeats that one late heartbeat has no effect.
- */
+     * Interval between adjustments. It spans enough heartbeats that one late heartbeat has no
+     * effect.
+     */
     static final long STEP_MS = 2_000;
 
     private static final long MINUTE_MS = 60_000;
     private static final int MINUTES = 10;
 
-    /**
- * Minimum reads per step for the tail latency to be meaningful.
- */
+    /** Minimum reads per step for the tail latency to be meaningful. */
     private static final long READS_MIN = 20;
 
     /**
- * A latency rise that clients cannot notice over a network, however large it is in relative terms.
- */
+     * A latency rise that clients cannot notice over a network, however large it is in relative
+     * terms.
+     */
     private static final double SLACK_US = 500;
 
     private static final double INCREASE_STEP = 1.0 / 16;
     private static final double DECREASE_FACTOR = 0.7;
 
-    /**
- * Weight of the newest step in the moving average of latency, which spans about 8 s.
- */
+    /** Weight of the newest step in the moving average of latency, which spans about 8 s. */
     private static final double EWMA_WEIGHT = 0.25;
 
     private final double floor;
@@ -53,9 +55,7 @@ final class AimdLimiter {
         Arrays.fill(latencyUsByMinute, Double.POSITIVE_INFINITY);
     }
 
-    /**
- * Records a number of reads and their 99th percentile latency.
- */
+    /** Records a number of reads and their 99th percentile latency. */
     void addSample(long reads, long p99Us, long atMs) {
         advance(atMs);
         stepSum += (double) reads * p99Us;
@@ -63,7 +63,8 @@ final class AimdLimiter {
     }
 
     private void advance(long atMs) {
-        if (stepEndMs == 0 || atMs < stepEndMs - MINUTE_MS) { // first sample, or the clock was set back
+        if (stepEndMs == 0
+                || atMs < stepEndMs - MINUTE_MS) { // first sample, or the clock was set back
             stepEndMs = atMs + STEP_MS;
             minuteEndMs = atMs + MINUTE_MS;
         }
@@ -72,7 +73,8 @@ final class AimdLimiter {
             stepEndMs = atMs + STEP_MS;
         }
         if (atMs >= minuteEndMs) {
-            latencyUsByMinute[minute] = minuteReads == 0 ? Double.POSITIVE_INFINITY : minuteSum / minuteReads;
+            latencyUsByMinute[minute] =
+                    minuteReads == 0 ? Double.POSITIVE_INFINITY : minuteSum / minuteReads;
             minute = (minute + 1) % MINUTES;
             minuteSum = 0;
             minuteReads = 0;
@@ -88,7 +90,10 @@ final class AimdLimiter {
             double stepUs = stepSum / stepReads;
             latencyUs = latencyUs == 0 ? stepUs : latencyUs + EWMA_WEIGHT * (stepUs - latencyUs);
             boolean isSlow = latencyUs > baselineUs() * (1 + riseMax) + SLACK_US;
-            fraction = isSlow ? Math.max(floor, fraction * DECREASE_FACTOR) : Math.min(1, fraction + INCREASE_STEP);
+            fraction =
+                    isSlow
+                            ? Math.max(floor, fraction * DECREASE_FACTOR)
+                            : Math.min(1, fraction + INCREASE_STEP);
             minuteSum += stepSum;
             minuteReads += stepReads;
         }
@@ -100,16 +105,12 @@ final class AimdLimiter {
         return fraction;
     }
 
-    /**
- * Returns the current read latency, or 0 without reads.
- */
+    /** Returns the current read latency, or 0 without reads. */
     double latencyUs() {
         return latencyUs;
     }
 
-    /**
- * Returns the baseline latency, or infinity until it is known.
- */
+    /** Returns the baseline latency, or infinity until it is known. */
     double baselineUs() {
         return Arrays.stream(latencyUsByMinute).min().orElse(Double.POSITIVE_INFINITY);
     }

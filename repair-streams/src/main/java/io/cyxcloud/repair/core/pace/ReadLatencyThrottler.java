@@ -2,16 +2,17 @@ package io.cyxcloud.repair.core.pace;
 
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.NodeId;
+
 import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Derives the background throttle from the gateway read latency that nodes report in heartbeats, both for the cluster and for individual slow nodes. The same heartbeats always yield the same throttle. Not thread-safe.
+ * Derives the background throttle from the gateway read latency that nodes report in heartbeats,
+ * both for the cluster and for individual slow nodes. The same heartbeats always yield the same
+ * throttle. Not thread-safe.
  */
 public final class ReadLatencyThrottler {
-    /**
- * A node without a heartbeat for this long is dropped.
- */
+    /** A node without a heartbeat for this long is dropped. */
     private static final long NODE_EXPIRY_MS = 600_000;
 
     private static final class NodeLimiter {
@@ -34,9 +35,10 @@ public final class ReadLatencyThrottler {
     }
 
     /**
- * Applies a heartbeat.
- * @param atMs the record's log timestamp, Unix ms
- */
+     * Applies a heartbeat.
+     *
+     * @param atMs the record's log timestamp, Unix ms
+     */
     public void onHeartbeat(Heartbeat heartbeat, long atMs) {
         cluster.addSample(heartbeat.gatewayReadCount(), heartbeat.gatewayReadP99Us(), atMs);
         NodeLimiter node =
@@ -47,7 +49,8 @@ public final class ReadLatencyThrottler {
         node.lastHeartbeatMs = atMs;
         if (atMs >= nextExpiryMs || atMs < nextExpiryMs - 2 * NODE_EXPIRY_MS) {
             nextExpiryMs = atMs + NODE_EXPIRY_MS;
-            nodes.values().removeIf(other -> Math.abs(atMs - other.lastHeartbeatMs) > NODE_EXPIRY_MS);
+            nodes.values()
+                    .removeIf(other -> Math.abs(atMs - other.lastHeartbeatMs) > NODE_EXPIRY_MS);
         }
     }
 
@@ -62,15 +65,13 @@ public final class ReadLatencyThrottler {
     }
 
     /**
- * Returns the current gateway read latency at the nodes in microseconds, or 0 without reads.
- */
+     * Returns the current gateway read latency at the nodes in microseconds, or 0 without reads.
+     */
     public double latencyUs() {
         return cluster.latencyUs();
     }
 
-    /**
- * Returns the baseline latency in microseconds, or infinity until it is known.
- */
+    /** Returns the baseline latency in microseconds, or infinity until it is known. */
     public double baselineUs() {
         return cluster.baselineUs();
     }

@@ -1,4 +1,4 @@
-/** How much of its budget background work uses while others use the nodes: pure functions. */
+/** Throttles background work while foreground requests are slow. Pure. */
 @NullMarked
 package io.cyxcloud.repair.core.pace;
 

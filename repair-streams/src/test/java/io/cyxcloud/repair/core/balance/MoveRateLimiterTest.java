@@ -8,8 +8,10 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
-import java.util.Random;
+
 import org.junit.jupiter.api.Test;
+
+import java.util.Random;
 
 class MoveRateLimiterTest {
     private static final NodeId NODE = new NodeId("n1");
@@ -29,8 +31,8 @@ class MoveRateLimiterTest {
     }
 
     /**
- * Checks every one-hour window of five hours, at one-minute offsets, with random shard sizes.
- */
+     * Checks every one-hour window of five hours, at one-minute offsets, with random shard sizes.
+     */
     @Test
     void busyNodeStaysWithinTenPercentOfItsRateLimit() {
         long seed = Long.getLong("seed", System.nanoTime());

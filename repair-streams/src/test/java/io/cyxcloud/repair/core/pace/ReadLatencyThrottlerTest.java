@@ -6,11 +6,14 @@ import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
-import java.util.Random;
+
 import org.junit.jupiter.api.Test;
 
+import java.util.Random;
+
 /**
- * Simulates nodes whose noisy read latency rises with the budget fraction that background work uses.
+ * Simulates nodes whose noisy read latency rises with the budget fraction that background work
+ * uses.
  */
 class ReadLatencyThrottlerTest {
     private static final int NODES = 14;
@@ -19,19 +22,19 @@ class ReadLatencyThrottlerTest {
 
     private final long seed = Long.getLong("seed", System.nanoTime());
     private final Random random = new Random(seed);
-    private final ReadLatencyThrottler foreground = new ReadLatencyThrottler(ThrottleLimits.DEFAULT);
+    private final ReadLatencyThrottler foreground =
+            new ReadLatencyThrottler(ThrottleLimits.DEFAULT);
     private long nowMs = 1_700_000_000_000L;
 
-    /**
- * Mean read latency and mean throttle fraction over a period.
- */
+    /** Mean read latency and mean throttle fraction over a period. */
     private record Measurement(double us, double fraction) {}
 
     /**
- * Simulates a period of heartbeats.
- * @param reads reads per node and second
- * @param rise relative latency increase at the full budget; 1 doubles the latency
- */
+     * Simulates a period of heartbeats.
+     *
+     * @param reads reads per node and second
+     * @param rise relative latency increase at the full budget; 1 doubles the latency
+     */
     private Measurement simulate(int seconds, int reads, double rise) {
         return simulate(seconds, reads, rise, 1);
     }
@@ -45,7 +48,9 @@ class ReadLatencyThrottlerTest {
                 BackgroundThrottle throttle = foreground.throttle();
                 double noise = Math.exp(random.nextGaussian() * 0.3 - 0.045);
                 double latencyUs =
-                        BASELINE_US * (1 + rise * throttle.ofCluster()) * (node == 0 ? factorOfFirst : 1);
+                        BASELINE_US
+                                * (1 + rise * throttle.ofCluster())
+                                * (node == 0 ? factorOfFirst : 1);
                 us += latencyUs;
                 foreground.onHeartbeat(heartbeat(node, reads, (long) (latencyUs * noise)), nowMs);
             }
@@ -121,7 +126,8 @@ class ReadLatencyThrottlerTest {
                 }
             }
             if (minute == 5) {
-                assertThat(foreground.throttle().ofCluster()).isEqualTo(ThrottleLimits.DEFAULT.floor());
+                assertThat(foreground.throttle().ofCluster())
+                        .isEqualTo(ThrottleLimits.DEFAULT.floor());
             }
         }
         assertThat(foreground.throttle().ofCluster()).isEqualTo(1);

@@ -1,0 +1,17 @@
+package io.cyxcloud.events.integrity;
+
+/** The conditions that raise an {@link Alert}. The lower-case name labels the alert's metric. */
+public enum AlertKind {
+    /** The log lost records from which other records or state were derived. */
+    LOG_DIVERGED,
+    /** A record that CyxCloud did not write was skipped. */
+    QUARANTINED_RECORD,
+    /** A fold has stopped at a record that newer software wrote. */
+    UPGRADE_REQUIRED,
+    /** A clock differs from log time by more than log time may advance in one step. */
+    CLOCK_JUMP,
+    /** Storage nodes have no capacity for new shards. */
+    NODE_DISKS_FULL,
+    /** A broker's disk is nearly full. */
+    BROKER_DISK_LOW
+}

@@ -1,8 +1,0 @@
-package io.cyxcloud.events.state;
-
-import io.cyxcloud.events.identity.AccessKeyStatus;
-
-/**
- * An access key of a user. The secret is stored only in the event that created the key.
- */
-public record AccessKeyRow(String accessKey, AccessKeyStatus status, long createdMs) {}

@@ -1,0 +1,5 @@
+/** Pays node operators according to a day's statement. */
+@NullMarked
+package io.cyxcloud.billing.settlement;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,109 @@
+package io.cyxcloud.billing.usage.core;
+
+import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
+import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
+import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
+import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
+import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.UploadId;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Tracks the bytes stored in each bucket: all object versions and the parts of unfinished uploads.
+ * Not thread-safe.
+ */
+final class BucketStorageFold {
+    private static final int KEY_BYTES = 25;
+
+    /** Maps an object and sequence to the version's size. */
+    private static final byte VERSION = 1;
+
+    /** Maps an object to the sequence of its null version. */
+    private static final byte NULL_SEQUENCE = 2;
+
+    /** Maps an upload and part number to the part's size. */
+    private static final byte PART = 3;
+
+    /** Maps an upload to its highest part number. */
+    private static final byte PART_NUMBER_MAX = 4;
+
+    private final SizeStore sizes;
+    private final UsageMeter<BucketId> meter;
+
+    BucketStorageFold(SizeStore sizes, UsageMeter<BucketId> meter) {
+        this.sizes = sizes;
+        this.meter = meter;
+    }
+
+    void apply(ObjectEvent event, long atMs) {
+        switch (event) {
+            case ObjectCommitted committed -> {
+                BucketId bucket = committed.bucket();
+                byte[] object = RecordKeys.ofObject(bucket, committed.key());
+                if (committed.nullVersion()) {
+                    replaceNull(bucket, object, committed.sequence(), atMs);
+                }
+                byte[] row = row(VERSION, object, committed.sequence());
+                setSize(bucket, row, committed.version().sizeBytes(), atMs);
+            }
+            case DeleteMarkerCreated marker -> {
+                if (marker.nullVersion()) {
+                    byte[] object = RecordKeys.ofObject(marker.bucket(), marker.key());
+                    replaceNull(marker.bucket(), object, marker.sequence(), atMs);
+                }
+            }
+            case ObjectDeleted deleted -> {
+                byte[] object = RecordKeys.ofObject(deleted.bucket(), deleted.key());
+                setSize(deleted.bucket(), row(VERSION, object, deleted.sequence()), 0, atMs);
+            }
+            case PartCommitted(var bucket, _, var upload, var part) -> {
+                byte[] max = row(PART_NUMBER_MAX, bytes(upload), 0);
+                sizes.put(max, Math.max(sizes.get(max), part.number()));
+                setSize(bucket, row(PART, bytes(upload), part.number()), part.sizeBytes(), atMs);
+            }
+            case UploadCompleted completed -> end(completed.bucket(), completed.upload(), atMs);
+            case UploadAborted aborted -> end(aborted.bucket(), aborted.upload(), atMs);
+            default -> {} // Other events do not change the stored bytes.
+        }
+    }
+
+    /**
+     * Replaces an object's single null version. Its sequence is 0 in a bucket that was never
+     * versioned.
+     */
+    private void replaceNull(BucketId bucket, byte[] object, long sequence, long atMs) {
+        byte[] known = row(NULL_SEQUENCE, object, 0);
+        setSize(bucket, row(VERSION, object, sizes.get(known)), 0, atMs);
+        if (sequence > 0) {
+            sizes.put(known, sequence);
+        }
+    }
+
+    private void end(BucketId bucket, UploadId upload, long atMs) {
+        byte[] max = row(PART_NUMBER_MAX, bytes(upload), 0);
+        for (long number = sizes.get(max); number > 0; number--) {
+            setSize(bucket, row(PART, bytes(upload), number), 0, atMs);
+        }
+        sizes.put(max, 0);
+    }
+
+    private void setSize(BucketId bucket, byte[] row, long size, long atMs) {
+        meter.addStored(bucket, atMs, sizes.replace(row, size));
+    }
+
+    private static byte[] bytes(UploadId upload) {
+        return ByteBuffer.allocate(16)
+                .putLong(upload.value().getMostSignificantBits())
+                .putLong(upload.value().getLeastSignificantBits())
+                .array();
+    }
+
+    private static byte[] row(byte table, byte[] id, long number) {
+        return ByteBuffer.allocate(KEY_BYTES).put(table).put(id).putLong(number).array();
+    }
+}

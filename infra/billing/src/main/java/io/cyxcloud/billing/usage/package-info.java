@@ -1,0 +1,5 @@
+/** Computes daily usage statements for tenants and nodes from the log. */
+@NullMarked
+package io.cyxcloud.billing.usage;
+
+import org.jspecify.annotations.NullMarked;

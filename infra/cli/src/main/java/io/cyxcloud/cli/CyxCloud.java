@@ -1,0 +1,233 @@
+package io.cyxcloud.cli;
+
+import io.cyxcloud.cli.billing.SettleCommand;
+import io.cyxcloud.cli.billing.UsageCommand;
+import io.cyxcloud.cli.doctor.DoctorCommand;
+import io.cyxcloud.cli.drill.DrCommand;
+import io.cyxcloud.cli.help.CompletionCommand;
+import io.cyxcloud.cli.help.ManualCommand;
+import io.cyxcloud.cli.help.VersionCommand;
+import io.cyxcloud.cli.log.ClockCommand;
+import io.cyxcloud.cli.log.EventsCommand;
+import io.cyxcloud.cli.log.LogCommand;
+import io.cyxcloud.cli.log.QuarantineCommand;
+import io.cyxcloud.cli.log.ReplayCommand;
+import io.cyxcloud.cli.log.StateCommand;
+import io.cyxcloud.cli.nodes.NodeCommand;
+import io.cyxcloud.cli.nodes.RebalanceCommand;
+import io.cyxcloud.cli.nodes.StoreCommand;
+import io.cyxcloud.cli.objects.BucketsCommand;
+import io.cyxcloud.cli.objects.HistoryCommand;
+import io.cyxcloud.cli.objects.ObjectsCommand;
+import io.cyxcloud.cli.recovery.SalvageCommand;
+import io.cyxcloud.cli.recovery.VerifyCommand;
+import io.cyxcloud.cli.roles.BrokerCommand;
+import io.cyxcloud.cli.roles.ConsoleCommand;
+import io.cyxcloud.cli.roles.DevCommand;
+import io.cyxcloud.cli.roles.GatewayCommand;
+import io.cyxcloud.cli.roles.NotificationsCommand;
+import io.cyxcloud.cli.roles.PlacementCommand;
+import io.cyxcloud.cli.roles.ProjectionCommand;
+import io.cyxcloud.cli.roles.RelayCommand;
+import io.cyxcloud.cli.roles.RepairCommand;
+import io.cyxcloud.cli.setup.ConfigCommand;
+import io.cyxcloud.cli.setup.InitCommand;
+import io.cyxcloud.cli.setup.KeysCommand;
+import io.cyxcloud.cli.setup.PkiCommand;
+import io.cyxcloud.cli.setup.TopicsCommand;
+import io.cyxcloud.cli.simulate.SimulateCommand;
+import io.cyxcloud.cli.status.ClassesCommand;
+import io.cyxcloud.cli.status.StatusCommand;
+import io.cyxcloud.cli.transfer.CopyCommand;
+import io.cyxcloud.cli.transfer.ListCommand;
+import io.cyxcloud.cli.transfer.MakeBucketCommand;
+import io.cyxcloud.cli.transfer.MirrorCommand;
+import io.cyxcloud.cli.transfer.RemoveCommand;
+import io.cyxcloud.cli.users.UserCommand;
+import io.cyxcloud.server.config.ConfigException;
+import io.cyxcloud.server.error.OperatorException;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.Set;
+
+/** The {@code cyxcloud} command. Exit codes: 0 for success, 1 for failure, 2 for a usage error. */
+@Command(
+        name = "cyxcloud",
+        description = "S3-compatible, erasure-coded object store on an event log.",
+        synopsisSubcommandLabel = "COMMAND")
+public final class CyxCloud {
+    private static final List<Class<?>> COMMANDS =
+            List.of(
+                    DevCommand.class,
+                    BrokerCommand.class,
+                    NodeCommand.class,
+                    RelayCommand.class,
+                    PlacementCommand.class,
+                    RepairCommand.class,
+                    RebalanceCommand.class,
+                    GatewayCommand.class,
+                    ConsoleCommand.class,
+                    ProjectionCommand.class,
+                    NotificationsCommand.class,
+                    StatusCommand.class,
+                    EventsCommand.class,
+                    QuarantineCommand.class,
+                    ClockCommand.class,
+                    ClassesCommand.class,
+                    TopicsCommand.class,
+                    StateCommand.class,
+                    ReplayCommand.class,
+                    LogCommand.class,
+                    DrCommand.class,
+                    SalvageCommand.class,
+                    BucketsCommand.class,
+                    InitCommand.class,
+                    ObjectsCommand.class,
+                    HistoryCommand.class,
+                    ListCommand.class,
+                    MakeBucketCommand.class,
+                    CopyCommand.class,
+                    MirrorCommand.class,
+                    RemoveCommand.class,
+                    PkiCommand.class,
+                    KeysCommand.class,
+                    UserCommand.class,
+                    UsageCommand.class,
+                    SettleCommand.class,
+                    ConfigCommand.class,
+                    CompletionCommand.class,
+                    ManualCommand.class,
+                    StoreCommand.class,
+                    VerifyCommand.class,
+                    DoctorCommand.class,
+                    SimulateCommand.class,
+                    VersionCommand.class);
+
+    /** The commands that describe all other commands. */
+    private static final Set<String> NEED_ALL_COMMANDS = Set.of("completion", "manual");
+
+    private static final int EXIT_FAILURE = 1;
+    private static final int EXIT_USAGE = 2;
+
+    @Option(
+            names = "--verbose",
+            scope = ScopeType.INHERIT,
+            description = "Print a stack trace on error.")
+    private boolean verbose;
+
+    public static void main(String[] arguments) {
+        System.exit(commandLineFor(arguments).execute(arguments));
+    }
+
+    /** Builds a command line with all subcommands. */
+    public static CommandLine commandLine() {
+        List<Object> commands = new ArrayList<>(COMMANDS);
+        ServiceLoader.load(CommandProvider.class)
+                .forEach(provider -> commands.add(provider.command()));
+        return commandLine(commands);
+    }
+
+    /**
+     * Builds a command line with only the requested subcommand, if it is known. Scanning the
+     * annotations of all commands takes longer than most commands run.
+     */
+    static CommandLine commandLineFor(String... arguments) {
+        return COMMANDS.stream()
+                .filter(_ -> arguments.length > 0 && !NEED_ALL_COMMANDS.contains(arguments[0]))
+                .filter(type -> type.getAnnotation(Command.class).name().equals(arguments[0]))
+                .findFirst()
+                .map(type -> commandLine(List.of(type)))
+                .orElseGet(CyxCloud::commandLine);
+    }
+
+    private static CommandLine commandLine(List<?> commands) {
+        CyxCloud command = new CyxCloud();
+        CommandLine line = new CommandLine(command);
+        commands.forEach(line::addSubcommand);
+        addHelp(line);
+        line.setCaseInsensitiveEnumValuesAllowed(true);
+        line.setUsageHelpAutoWidth(true);
+        line.setParameterExceptionHandler(CyxCloud::reportUsageError);
+        line.setExecutionExceptionHandler(
+                (failure, failed, _) -> command.reportFailure(failure, failed));
+        line.setExecutionStrategy(CyxCloud::run);
+        return line;
+    }
+
+    /** Adds --help to every command that lacks it. Providers' commands may define their own. */
+    private static void addHelp(CommandLine line) {
+        CommandSpec spec = line.getCommandSpec();
+        if (spec.findOption("--help") == null) {
+            spec.addOption(
+                    OptionSpec.builder("-h", "--help")
+                            .usageHelp(true)
+                            .description("Show this help.")
+                            .build());
+        }
+        line.getSubcommands().values().forEach(CyxCloud::addHelp);
+    }
+
+    private static int run(ParseResult result) {
+        // `cyxcloud` and `cyxcloud topics` have no action of their own, so print the usage
+        ParseResult last = result;
+        while (last.hasSubcommand()) {
+            last = last.subcommand();
+        }
+        Object command = last.commandSpec().userObject();
+        boolean callable =
+                command instanceof Runnable || command instanceof java.util.concurrent.Callable;
+        if (!callable && command.getClass().isAnnotationPresent(Command.class)) {
+            Integer helpExitCode = CommandLine.executeHelpRequest(result);
+            if (helpExitCode == null) {
+                last.commandSpec().commandLine().usage(System.err);
+                return EXIT_USAGE;
+            }
+            return helpExitCode;
+        }
+        return new CommandLine.RunLast().execute(result);
+    }
+
+    private static int reportUsageError(ParameterException failure, String[] arguments) {
+        CommandLine line = failure.getCommandLine();
+        PrintWriter err = line.getErr();
+        err.println("cyxcloud: " + failure.getMessage());
+        if (!UnmatchedArgumentException.printSuggestions(failure, err)) {
+            err.println("Try '" + line.getCommandSpec().qualifiedName() + " --help'.");
+        }
+        return EXIT_USAGE;
+    }
+
+    private int reportFailure(Exception failure, CommandLine failed) {
+        PrintWriter err = failed.getErr();
+        if (verbose) {
+            failure.printStackTrace(err);
+            return EXIT_FAILURE;
+        }
+        boolean expected =
+                failure instanceof OperatorException || failure instanceof ConfigException;
+        err.println(
+                "cyxcloud: "
+                        + (expected ? failure.getMessage() : firstLine(failure))
+                        + (expected ? "" : " (use --verbose for a stack trace)"));
+        return EXIT_FAILURE;
+    }
+
+    private static String firstLine(Throwable failure) {
+        String message = failure.getMessage() == null ? "" : failure.getMessage();
+        return failure.getClass().getSimpleName()
+                + message.lines().findFirst().map(line -> ": " + line).orElse("");
+    }
+}

@@ -1,0 +1,228 @@
+package io.cyxcloud.cli.billing;
+
+import io.cyxcloud.billing.usage.UsageStatements;
+import io.cyxcloud.billing.usage.core.ClosedDays;
+import io.cyxcloud.billing.usage.core.StatementMatch;
+import io.cyxcloud.billing.usage.core.UsageStatement;
+import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.events.identity.IdentityEvent;
+import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
+import io.cyxcloud.events.log.EventTail;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.usage.AccountKind;
+import io.cyxcloud.events.usage.AccountUsage;
+import io.cyxcloud.events.usage.Day;
+import io.cyxcloud.events.usage.UsageEvent.DayClosed;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.pki.RootCredentials;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.DateTimeException;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+
+/** Reports the monthly usage of tenants and nodes. */
+@Command(
+        name = "usage",
+        description = "Show the monthly usage of tenants and nodes.",
+        synopsisSubcommandLabel = "[COMMAND]",
+        footer = {
+            "Includes only the days closed by 'usage close'. A tenant is a user that owns buckets.",
+            "Examples:",
+            "  cyxcloud usage --month 2026-12",
+            "  cyxcloud usage --tenant alice --csv",
+            "  cyxcloud usage --node dc1-n1 --open"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class UsageCommand implements Callable<Integer> {
+    private static final String ROOT = "root";
+
+    /** Options that restrict the report to one account. */
+    private static final class AccountFilter {
+        @Option(
+                names = "--tenant",
+                paramLabel = "USER",
+                description = "Show only this user's usage, by day.")
+        private @Nullable String tenant;
+
+        @Option(
+                names = "--node",
+                paramLabel = "NODE",
+                description = "Show only this node's usage, by day.")
+        private @Nullable String node;
+    }
+
+    @ArgGroup private @Nullable AccountFilter account;
+
+    @Option(names = "--csv", description = "Print CSV, one line per day and account.")
+    private boolean csv;
+
+    @Option(names = "--json", description = "Print one JSON object per day and account.")
+    private boolean json;
+
+    @Option(
+            names = "--month",
+            paramLabel = "YYYY-MM",
+            description = "Month to show, in UTC. Default: the current month.")
+    private @Nullable String month;
+
+    @Option(
+            names = "--open",
+            description = "Include days that are not yet closed. This reads the whole log.")
+    private boolean open;
+
+    @Mixin private BrokerOptions broker = new BrokerOptions();
+
+    @Spec private CommandSpec spec;
+
+    @Override
+    public Integer call() throws InterruptedException, IOException {
+        String prefix = monthPrefix();
+        Predicate<Day> inMonth = day -> day.value().startsWith(prefix);
+        KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("usage"));
+        UsageStatements all = new UsageStatements(kafka);
+        List<UsageStatement> statements = new ArrayList<>(all.read(inMonth).statements());
+        if (open) {
+            statements.addAll(all.provisional(YearMonth.parse(prefix), System.currentTimeMillis()));
+        }
+        Map<String, String> names = userNames(kafka);
+        List<UsageReport.Line> lines = UsageReport.lines(statements, filter(names));
+        print(text(lines, names));
+        if (statements.isEmpty()) {
+            spec.commandLine()
+                    .getErr()
+                    .println("no day of " + prefix + " is closed; use --open to include open days");
+        }
+        return 0;
+    }
+
+    private String text(List<UsageReport.Line> lines, Map<String, String> names) {
+        if (csv) {
+            return UsageReport.csv(lines);
+        }
+        if (json) {
+            return UsageReport.json(lines);
+        }
+        return account == null ? UsageReport.byAccount(lines, names) : UsageReport.byDay(lines);
+    }
+
+    private String monthPrefix() {
+        try {
+            return (month == null ? YearMonth.now(ZoneOffset.UTC) : YearMonth.parse(month))
+                    .toString();
+        } catch (DateTimeException e) {
+            throw new OperatorException("invalid month '" + month + "': expected 2026-12", e);
+        }
+    }
+
+    private Predicate<AccountUsage> filter(Map<String, String> names) {
+        if (account == null) {
+            return _ -> true;
+        }
+        String node = account.node;
+        if (node != null) {
+            return usage -> usage.kind() == AccountKind.NODE && usage.account().equals(node);
+        }
+        String tenant = account.tenant;
+        return usage ->
+                usage.kind() == AccountKind.TENANT
+                        && (usage.account().equals(tenant)
+                                || names.getOrDefault(usage.account(), "").equals(tenant));
+    }
+
+    /** Returns user names by owner id, including deleted users. */
+    private static Map<String, String> userNames(KafkaAccess kafka) {
+        Map<String, String> names = new HashMap<>(Map.of(RootCredentials.OWNER_ID, ROOT));
+        EventTail<IdentityEvent> tail =
+                new EventTail<>(kafka, Topics.IDENTITY_EVENTS, EventTail.From.BEGINNING);
+        try {
+            tail.drain((_, _, event) -> {
+                if (event instanceof UserCreated created) {
+                    names.put(created.ownerId(), created.name());
+                }
+            });
+        } finally {
+            tail.closeIdle();
+        }
+        return names;
+    }
+
+    @Command(
+            name = "close",
+            description = "Create the usage statements for all completed days.",
+            footer = {
+                "Run it once a day, at 01:00 UTC or later. It reads the whole log.",
+                "Requests stay in the log for three days. They are not counted if their day is"
+                    + " closed later than that."
+            })
+    int close(@Mixin BrokerOptions broker) throws InterruptedException, IOException {
+        UsageStatements statements =
+                new UsageStatements(BrokerLink.access(broker.awaitKafka("usage")));
+        long nowMs = System.currentTimeMillis();
+        if (statements.due(nowMs).isEmpty()) {
+            print("all completed days are already closed\n");
+            return 0;
+        }
+        statements.closeDue(
+                nowMs,
+                closed ->
+                        print(closed.day() + " closed: " + closed.lines().size() + " accounts\n"));
+        return 0;
+    }
+
+    @Command(
+            name = "verify",
+            description =
+                    "Recompute a day's statement from the log and compare it with the stored one.",
+            footer = "Exit code: 0 if the statements match, 1 otherwise.")
+    int verify(
+            @Parameters(paramLabel = "DAY", description = "Day to verify, such as 2026-12-21.")
+                    String text,
+            @Mixin BrokerOptions broker)
+            throws InterruptedException, IOException {
+        Day day = day(text);
+        UsageStatements statements =
+                new UsageStatements(BrokerLink.access(broker.awaitKafka("usage")));
+        ClosedDays closed = statements.read(day::equals);
+        DayClosed end =
+                closed.end(day).orElseThrow(() -> new OperatorException(day + " is not closed"));
+        StatementMatch agreement =
+                StatementMatch.of(closed.statements().getFirst(), statements.recompute(end));
+        print(agreement.text() + "\n");
+        return agreement == StatementMatch.NONE ? 1 : 0;
+    }
+
+    /** Parses a day given on the command line. */
+    static Day day(String text) {
+        try {
+            return new Day(text);
+        } catch (DateTimeException e) {
+            throw new OperatorException("invalid day '" + text + "': expected 2026-12-21", e);
+        }
+    }
+
+    private void print(String text) {
+        PrintWriter out = spec.commandLine().getOut();
+        out.print(text);
+        out.flush();
+    }
+}

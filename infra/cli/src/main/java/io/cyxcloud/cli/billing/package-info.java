@@ -1,0 +1,5 @@
+/** Usage and settlement commands. */
+@NullMarked
+package io.cyxcloud.cli.billing;
+
+import org.jspecify.annotations.NullMarked;

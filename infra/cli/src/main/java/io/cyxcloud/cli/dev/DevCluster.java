@@ -1,0 +1,375 @@
+package io.cyxcloud.cli.dev;
+
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.logcopy.Archive;
+import io.cyxcloud.server.logcopy.core.ExportManifest;
+import io.cyxcloud.server.pki.CertificateAuthority;
+import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.server.process.ChildProcess;
+import io.cyxcloud.server.process.OrphanProcesses;
+import io.cyxcloud.server.process.StartupWatch;
+import io.cyxcloud.server.process.Supervisor;
+import io.cyxcloud.server.roles.RoleKind;
+import io.cyxcloud.tools.archive.LogImport;
+import io.cyxcloud.tools.reconcile.LogReconciliation;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * A complete cluster on this machine. The broker runs in a child process. The other roles run in
+ * this process or, with {@code dev.processes}, in one process each. Thread-safe.
+ */
+public final class DevCluster implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DevCluster.class);
+
+    private static final int STARTING_MAX = 4;
+
+    private final DevDirectory directory;
+    private final DevPorts ports;
+    private final DevPlan plan;
+    private final CyxConfig config;
+    private final boolean fresh;
+    private final RootCredentials credentials;
+    private final Supervisor children;
+    private final LocalRoles local;
+    private final StartupWatch startup;
+    private final Consumer<String> report;
+    private final Map<String, RoleSpec> specs = new LinkedHashMap<>();
+    private @Nullable DevDatabase database;
+    private volatile boolean brokersStarted;
+
+    /**
+     * Locks the data directory, assigns ports and creates the persistent files, without starting
+     * any role.
+     *
+     * @param report receives messages for the user, one line at a time, from any thread
+     */
+    public static DevCluster prepare(ConfigLoader base, Consumer<String> report)
+            throws IOException, InterruptedException {
+        CyxConfig config = base.load();
+        DevDirectory directory = DevDirectory.open(config.dev().dataDir());
+        try {
+            return new DevCluster(base, config, directory, report);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            directory.close();
+            throw e;
+        }
+    }
+
+    private DevCluster(
+            ConfigLoader base, CyxConfig config, DevDirectory directory, Consumer<String> report)
+            throws IOException, InterruptedException {
+        this.directory = directory;
+        OrphanProcesses.await(directory.pids());
+        this.ports = DevPorts.assign(config, directory.root(), DevPorts.Counts.of(config.dev()));
+        ports.requireFree();
+        ports.write(directory.root());
+        CertificateAuthority authority =
+                CertificateAuthority.openOrCreate(directory.pki(), Clock.systemUTC());
+        this.fresh = !Files.exists(directory.credentials());
+        this.credentials =
+                fresh
+                        ? RootCredentials.generate(directory.credentials())
+                        : RootCredentials.read(directory.credentials());
+        var _ = authority.issueIfAbsent(DevDirectory.OPERATOR, List.of());
+        this.plan = new DevPlan(base, directory, ports, authority);
+        this.config = plan.shared();
+        this.report = report;
+        this.startup = new StartupWatch(this.config.kafka().waitMax(), report);
+        this.local = new LocalRoles(this.config.metrics(), startup);
+        this.children = new Supervisor(this.config.dev().restart(), report);
+        Stream.of(
+                        plan.brokers(),
+                        plan.placements(),
+                        plan.nodes(),
+                        List.of(plan.repair()),
+                        plan.gateways(),
+                        consoles(),
+                        projections(),
+                        notifications())
+                .flatMap(List::stream)
+                .forEach(spec -> specs.put(spec.name(), spec));
+    }
+
+    private List<RoleSpec> consoles() throws IOException {
+        return config.dev().console() ? List.of(plan.console()) : List.of();
+    }
+
+    private List<RoleSpec> projections() {
+        return config.dev().projection() ? List.of(plan.projection()) : List.of();
+    }
+
+    private List<RoleSpec> notifications() {
+        return config.notifications().targets().isEmpty()
+                ? List.of()
+                : List.of(plan.notifications());
+    }
+
+    private boolean hasOwnDatabase() {
+        return config.dev().projection() && config.projection().jdbcUrl().isEmpty();
+    }
+
+    /** Returns instructions for connecting to the projection's tables. */
+    public String tables() {
+        return hasOwnDatabase()
+                ? DevDatabase.psql(ports.database())
+                : "in the database of projection.jdbcUrl";
+    }
+
+    /**
+     * Starts new brokers and imports an exported log into them. Call {@link #start} afterwards.
+     *
+     * @param reports called after each step
+     * @return the manifest of the last step
+     */
+    public ExportManifest importLog(Archive archive, Consumer<LogImport.Progress> reports)
+            throws Exception {
+        startBrokers();
+        return new LogImport(config.kafka(), archive, reports).run();
+    }
+
+    /** Starts all roles and returns once objects can be written. */
+    public void start() throws Exception {
+        local.expect(
+                specs.values().stream()
+                        .filter(spec -> !isChild(spec))
+                        .map(RoleSpec::name)
+                        .toList());
+        if (!brokersStarted) {
+            startBrokers();
+        }
+        try (BrokerLink broker = new BrokerLink(config.kafka(), startup)) {
+            broker.createTopics();
+        }
+        try (LogReconciliation reconciliation = new LogReconciliation(config.kafka(), report)) {
+            if (reconciliation
+                    .state()
+                    .reconciling()) { // The CLI cannot finish the reconciliation while the cluster
+                                      // is down.
+                reconciliation.run();
+            }
+        }
+        // Start metadata first, so that nodes start while it waits for its partitions.
+        startAll(Stream.concat(names(RoleKind.PLACEMENT).stream(), nodeNames().stream()).toList());
+        start(RoleKind.REPAIR.command());
+        for (String gateway : names(RoleKind.GATEWAY)) {
+            start(gateway);
+        }
+        for (String console : names(RoleKind.CONSOLE)) {
+            start(console);
+        }
+        if (hasOwnDatabase()) {
+            database = DevDatabase.start(directory.database(), ports.database(), startup);
+        }
+        for (String projection : names(RoleKind.PROJECTION)) {
+            start(projection);
+        }
+        for (String notifications : names(RoleKind.NOTIFICATIONS)) {
+            start(notifications);
+        }
+        awaitChildren(names(RoleKind.GATEWAY));
+        Readiness.await(config, readinessClass().scheme().writeQuorum(), startup);
+    }
+
+    private void startBrokers() throws Exception {
+        for (String broker : names(RoleKind.BROKER)) {
+            start(broker);
+        }
+        awaitChildren(names(RoleKind.BROKER));
+        try (BrokerLink broker = new BrokerLink(config.kafka(), startup)) {
+            broker.awaitBrokers(names(RoleKind.BROKER).size());
+        }
+        brokersStarted = true;
+    }
+
+    /** Returns STANDARD, or COMPACT if there are too few nodes for it. */
+    private StorageClass readinessClass() {
+        return ports.nodes().size() < StorageClass.STANDARD.scheme().totalShards()
+                ? StorageClass.COMPACT
+                : StorageClass.STANDARD;
+    }
+
+    /** Returns whether this is the first start in the data directory. */
+    public boolean isFresh() {
+        return fresh;
+    }
+
+    public DevPorts ports() {
+        return ports;
+    }
+
+    public RootCredentials credentials() {
+        return credentials;
+    }
+
+    public Path credentialsFile() {
+        return directory.credentials();
+    }
+
+    /** Returns the node ids, ordered by datacenter. */
+    public List<String> nodeNames() {
+        return names(RoleKind.NODE);
+    }
+
+    /** Returns the names of the roles of one kind, such as broker and broker-2. */
+    public List<String> names(RoleKind kind) {
+        return specs.values().stream()
+                .filter(spec -> spec.kind() == kind)
+                .map(RoleSpec::name)
+                .toList();
+    }
+
+    /** Returns the pid of a role that runs in a child process. */
+    public long pid(String role) {
+        return children.pid(role);
+    }
+
+    /** Returns a node's data directory. */
+    public Path nodeDirectory(String name) {
+        return directory.node(name);
+    }
+
+    /** Returns a copy of a role's configuration. */
+    public ConfigLoader configuration(String role) {
+        return spec(role).config().copy();
+    }
+
+    /** Starts a stopped role, given a name such as {@code broker}, {@code gateway} or a node id. */
+    public void start(String role) throws Exception {
+        RoleSpec spec = spec(role);
+        LOG.info("starting {}", role);
+        if (isChild(spec)) {
+            startChild(spec);
+        } else {
+            local.start(spec);
+        }
+    }
+
+    /**
+     * Stops a role until it is started again. An in-process role shuts down cleanly; a child
+     * process gets {@code kill -9}.
+     */
+    public void stop(String role) throws Exception {
+        if (isChild(spec(role))) {
+            children.kill(role);
+        } else {
+            local.stop(role);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        // closed in reverse order, each even if an earlier one fails
+        try (directory;
+                DevDatabase _ = database;
+                children) {
+            local.close();
+        }
+    }
+
+    private void startChild(RoleSpec spec) throws IOException {
+        String role = spec.name();
+        ConfigLoader ownMetrics =
+                spec.config()
+                        .copy()
+                        .set("metrics.port", "0", "dev")
+                        .set("metrics.targetFile", directory.metricsTarget(role).toString(), "dev");
+        Path file = directory.roleConfig(role);
+        Files.createDirectories(file.toAbsolutePath().getParent());
+        Files.writeString(file, ownMetrics.toYaml());
+        List<String> javaFlags = new ArrayList<>(spec.kind().javaFlags());
+        javaFlags.addAll(config.dev().javaFlags());
+        children.start(
+                new ChildProcess.Spec(
+                        role,
+                        javaFlags,
+                        List.of(spec.kind().command(), "--config", file.toString()),
+                        directory.log(role),
+                        directory.pidFile(role)),
+                spec.kind().stage());
+    }
+
+    private boolean isChild(RoleSpec spec) {
+        return switch (spec.kind()) {
+            case BROKER, RELAY -> true;
+            case PLACEMENT -> config.dev().processes() || ports.placements().size() > 1;
+            case GATEWAY -> config.dev().processes() || ports.gateways().size() > 1;
+            case NODE, REPAIR, CONSOLE, PROJECTION, NOTIFICATIONS -> config.dev().processes();
+        };
+    }
+
+    private RoleSpec spec(String role) {
+        RoleSpec spec = specs.get(role);
+        if (spec == null) {
+            throw new IllegalArgumentException("there is no role " + role);
+        }
+        return spec;
+    }
+
+    /**
+     * Starts a few roles at a time, because eighteen JVMs that start together compete for JIT
+     * compilation.
+     */
+    private void startAll(List<String> names) throws Exception {
+        try (ExecutorService starters = Executors.newFixedThreadPool(STARTING_MAX)) {
+            CompletionService<String> starting = new ExecutorCompletionService<>(starters);
+            for (String name : names) {
+                var _ =
+                        starting.submit(() -> {
+                            startAndAwait(name);
+                            return name;
+                        });
+            }
+            try {
+                for (int i = 0; i < names.size(); i++) {
+                    starting.take().get();
+                }
+            } finally {
+                starters.shutdownNow(); // after a failure or a signal, abandon the other starts
+            }
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof Exception cause ? cause : e;
+        }
+    }
+
+    private void startAndAwait(String role) throws Exception {
+        start(role);
+        try {
+            awaitChildren(List.of(role));
+        } catch (OperatorException e) {
+            if (spec(role).kind() != RoleKind.NODE) {
+                throw e;
+            }
+            report.accept(
+                    String.valueOf(e.getMessage())); // The other nodes may still form a quorum.
+        }
+    }
+
+    /** Waits until those of the roles that run in child processes have started. */
+    private void awaitChildren(List<String> roles) throws InterruptedException {
+        List<String> own = roles.stream().filter(role -> isChild(spec(role))).toList();
+        startup.await(() -> children.startupProgress(own));
+    }
+}

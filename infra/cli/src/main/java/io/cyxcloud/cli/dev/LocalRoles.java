@@ -1,0 +1,128 @@
+package io.cyxcloud.cli.dev;
+
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.metrics.ProcessMonitor;
+import io.cyxcloud.server.process.StartupWatch;
+import io.cyxcloud.server.roles.RoleKind;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The roles that run in this process. They stop in reverse order of kind; roles of the same kind
+ * stop in parallel. Thread-safe.
+ */
+final class LocalRoles implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalRoles.class);
+
+    private static final int METRICS_PORT = 9_600;
+
+    private record Running(RoleKind kind, AutoCloseable role) {}
+
+    private final Map<String, Running> running = new LinkedHashMap<>();
+    private final CyxConfig.Metrics metrics;
+    private final StartupWatch startup;
+    private @Nullable ProcessMonitor monitor;
+    private @Nullable ProcessContext context;
+
+    LocalRoles(CyxConfig.Metrics metrics, StartupWatch startup) {
+        this.startup = startup;
+        this.metrics = metrics;
+    }
+
+    /** Registers roles that will be started. The process is not ready until they have started. */
+    synchronized void expect(List<String> names) {
+        if (!names.isEmpty()) {
+            ProcessMonitor opened = monitor();
+            names.forEach(opened.healthChecks()::expect);
+        }
+    }
+
+    /** Starts a role and returns once it is running. */
+    void start(RoleSpec spec) throws Exception {
+        CyxConfig config = spec.config().load();
+        AutoCloseable role = spec.kind().start(config, context(config));
+        synchronized (this) {
+            running.put(spec.name(), new Running(spec.kind(), role));
+        }
+    }
+
+    /** Stops a running role. */
+    void stop(String name) throws Exception {
+        Running role;
+        synchronized (this) {
+            role = running.remove(name);
+        }
+        if (role == null) {
+            throw new IllegalStateException(name + " is not running");
+        }
+        role.role().close();
+    }
+
+    @Override
+    public void close() {
+        List<RoleKind> kinds = List.of(RoleKind.values()).reversed();
+        for (RoleKind kind : kinds) {
+            List<Thread> stopping = new ArrayList<>();
+            for (AutoCloseable role : remove(kind)) {
+                stopping.add(Thread.ofPlatform().start(() -> close(role)));
+            }
+            stopping.forEach(LocalRoles::join);
+        }
+        synchronized (this) {
+            if (context != null) {
+                context.close();
+            }
+            if (monitor != null) {
+                monitor.close();
+            }
+        }
+    }
+
+    private synchronized ProcessContext context(CyxConfig config) throws InterruptedException {
+        if (context == null) {
+            context = ProcessContext.connect(config, true, LOG::error, monitor(), startup);
+        }
+        return context;
+    }
+
+    private synchronized ProcessMonitor monitor() {
+        if (monitor == null) {
+            monitor = ProcessMonitor.serve(metrics, "dev", METRICS_PORT);
+        }
+        return monitor;
+    }
+
+    private synchronized List<AutoCloseable> remove(RoleKind kind) {
+        List<AutoCloseable> removed =
+                running.values().stream()
+                        .filter(one -> one.kind() == kind)
+                        .map(Running::role)
+                        .toList();
+        running.values().removeIf(one -> one.kind() == kind);
+        return removed;
+    }
+
+    private static void close(AutoCloseable role) {
+        try {
+            role.close();
+        } catch (Exception e) {
+            LOG.warn("failed to stop {}", role, e);
+        }
+    }
+
+    private static void join(Thread thread) {
+        try {
+            thread.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

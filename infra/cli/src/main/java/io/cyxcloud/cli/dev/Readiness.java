@@ -1,0 +1,40 @@
+package io.cyxcloud.cli.dev;
+
+import io.cyxcloud.events.log.EventTail;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.process.StartupWatch;
+
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Waits until the cluster map has enough healthy nodes to write objects. */
+final class Readiness {
+
+    private Readiness() {}
+
+    static void await(CyxConfig config, int nodesMin, StartupWatch startup)
+            throws InterruptedException {
+        AtomicReference<ClusterMap> map = new AtomicReference<>(ClusterMap.EMPTY);
+        EventTail<ClusterMap> tail =
+                new EventTail<>(
+                        BrokerLink.access(config.kafka()),
+                        Topics.CLUSTER_MAP,
+                        EventTail.From.BEGINNING);
+        try {
+            startup.await(() -> {
+                tail.drain((_, _, latest) -> map.set(latest));
+                int healthy = map.get().healthyCount() + map.get().fullCount();
+                return healthy >= nodesMin
+                        ? Optional.empty()
+                        : Optional.of(
+                                "%d of %d nodes are healthy, %d are needed"
+                                        .formatted(healthy, map.get().nodes().size(), nodesMin));
+            });
+        } finally {
+            tail.closeIdle();
+        }
+    }
+}

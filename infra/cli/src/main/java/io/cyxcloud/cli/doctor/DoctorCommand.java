@@ -1,0 +1,81 @@
+package io.cyxcloud.cli.doctor;
+
+import io.cyxcloud.cli.dev.DevPorts;
+import io.cyxcloud.cli.doctor.Diagnosis.Grade;
+import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.json.EventJson;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/** Diagnoses problems with an installation. */
+@Command(
+        name = "doctor",
+        description = "Diagnose problems with this installation and suggest fixes.",
+        footer = {
+            "Checks the configuration, certificates, disks, limits, ports, brokers, topics,"
+                + " durability and clocks. To check the health of stored data, use 'cyxcloud"
+                + " status' and 'cyxcloud verify'.",
+            "Exit code: 0 if all checks pass, 1 otherwise."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class DoctorCommand implements Callable<Integer> {
+    @Option(names = "--json", description = "Print one JSON object per line.")
+    private boolean json;
+
+    @Mixin private BrokerOptions broker = new BrokerOptions();
+
+    @Spec private CommandSpec spec;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        CyxConfig config =
+                broker.load(
+                        "doctor"); // An invalid configuration fails here, with its location in the
+                                   // message.
+        Optional<DevPorts> dev = DevPorts.read(broker.data());
+        List<Diagnosis> diagnoses =
+                new ArrayList<>(
+                        MachineChecks.run(
+                                dev.isPresent()
+                                        ? List.of(broker.data())
+                                        : MachineChecks.directories(config)));
+        diagnoses.addAll(CertificateChecks.run(config, Instant.now()));
+        List<Diagnosis> brokers = new BrokerChecks(config.kafka()).run();
+        diagnoses.addAll(brokers);
+        dev.ifPresent(ports ->
+                diagnoses.addAll(PortChecks.run(ports, brokers.getFirst().grade() == Grade.OK)));
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            out.print(EventJson.lines(diagnoses));
+        } else {
+            diagnoses.forEach(diagnosis -> out.println(text(diagnosis)));
+        }
+        out.flush();
+        return diagnoses.stream().allMatch(diagnosis -> diagnosis.grade() == Grade.OK) ? 0 : 1;
+    }
+
+    private static String text(Diagnosis diagnosis) {
+        return String.format(
+                Locale.ROOT,
+                "%-8s %-13s %s%s",
+                diagnosis.grade() == Grade.OK ? "ok" : diagnosis.grade(),
+                diagnosis.subject(),
+                diagnosis.finding(),
+                diagnosis.advice().isEmpty()
+                        ? ""
+                        : "\n" + " ".repeat(23) + "-> " + diagnosis.advice());
+    }
+}

@@ -1,0 +1,142 @@
+package io.cyxcloud.cli.drill;
+
+import io.cyxcloud.cli.log.LogCommand;
+import io.cyxcloud.cli.options.ConfigOptions;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.server.logcopy.Archive;
+import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.server.process.LogSetup;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+
+/** Runs disaster recovery drills. */
+@Command(name = "dr", description = "Run a disaster recovery drill (loss of all brokers).")
+@SuppressWarnings("NullAway.Init") // picocli sets the field
+public final class DrCommand {
+    /** Port settings that are set to 0, so that the drill can run next to other clusters. */
+    private static final List<String> FREE_PORTS =
+            List.of(
+                    "gateway.port",
+                    "broker.port",
+                    "broker.controllerPort",
+                    "placement.port",
+                    "dev.nodePort",
+                    "console.port");
+
+    @Spec private CommandSpec spec;
+
+    @Command(
+            name = "drill",
+            description =
+                    "On a separate cluster, write objects, export the log, destroy the brokers and"
+                        + " state stores, import the log, and verify every object.",
+            footer = {
+                "Exit code: 0 if everything that was exported is recovered, 1 otherwise.",
+                "Examples:",
+                "  cyxcloud dr drill",
+                "  cyxcloud dr drill --objects 2000 --export s3://backup/drill-7"
+            })
+    int drill(
+            @Option(
+                            names = "--objects",
+                            paramLabel = "N",
+                            defaultValue = "60",
+                            description = "Number of objects to write (default: ${DEFAULT-VALUE}).")
+                    int objectCount,
+            @Option(
+                            names = "--in",
+                            paramLabel = "DIR",
+                            description =
+                                    "New directory for the cluster, kept after the drill. Default:"
+                                        + " a temporary directory.")
+                    @Nullable Path keptDirectory,
+            @Option(
+                            names = "--export",
+                            paramLabel = "LOCATION",
+                            description =
+                                    "Destination of the log export, as in 'log export'. Default: a"
+                                        + " directory next to the cluster.")
+                    @Nullable String exportLocation,
+            @Option(names = "--json", description = "Print the result as JSON.") boolean json,
+            @Mixin ConfigOptions config)
+            throws Exception {
+        Path scratch =
+                keptDirectory == null ? Files.createTempDirectory("cyxcloud-drill") : keptDirectory;
+        LogSetup.toFile(scratch.resolve("drill.log"));
+        try {
+            Archive archive =
+                    LogCommand.archive(
+                            exportLocation == null
+                                    ? scratch.resolve("export").toString()
+                                    : exportLocation);
+            DrillReport report =
+                    new DisasterDrill(
+                                    settings(config),
+                                    scratch,
+                                    archive,
+                                    objectCount,
+                                    line -> spec.commandLine().getErr().println(line))
+                            .run();
+            PrintWriter out = spec.commandLine().getOut();
+            out.println(json ? EventJson.render(report).toString() : text(report));
+            out.flush();
+            return report.isFullyRecovered() ? 0 : 1;
+        } finally {
+            if (keptDirectory == null) {
+                DirectoryTree.delete(scratch);
+            }
+        }
+    }
+
+    private static ConfigLoader settings(ConfigOptions config) {
+        ConfigLoader loader = config.loader().set("dev.console", "false", "drill");
+        FREE_PORTS.forEach(port -> loader.set(port, "0", "drill"));
+        return loader;
+    }
+
+    private static String text(DrillReport report) {
+        StringBuilder out = new StringBuilder();
+        report.wrongObjects()
+                .forEach(key -> out.append("not recovered: ").append(key).append('\n'));
+        report.differences().forEach(one -> out.append("differs: ").append(one).append('\n'));
+        report.salvaged()
+                .wrong()
+                .forEach(key -> out.append("not salvaged: ").append(key).append('\n'));
+        return out.append(
+                        String.format(
+                                Locale.ROOT,
+                                "%s: %d objects of %,d bytes, %,d records%nrecovery point  %.1f s"
+                                    + " before the disaster: %d of %d objects written since are"
+                                    + " lost%nrecovery time   %.1f s: %.1f s to import, %.1f s to"
+                                    + " start all roles%nsalvaged from node disks alone: %d of %d"
+                                    + " objects",
+                                report.isFullyRecovered()
+                                        ? "fully recovered"
+                                        : "RECOVERY INCOMPLETE",
+                                report.objectCount(),
+                                report.objectBytes(),
+                                report.recordCount(),
+                                report.recoveryPointMs() / 1e3,
+                                report.lateObjectCount() - report.lateObjectsBack(),
+                                report.lateObjectCount(),
+                                report.recoveryMs() / 1e3,
+                                report.importMs() / 1e3,
+                                report.startMs() / 1e3,
+                                report.salvaged().objectCount() - report.salvaged().wrong().size(),
+                                report.salvaged().objectCount()))
+                .toString();
+    }
+}

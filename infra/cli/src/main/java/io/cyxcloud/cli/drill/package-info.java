@@ -1,0 +1,5 @@
+/** A disaster recovery drill on a temporary cluster. */
+@NullMarked
+package io.cyxcloud.cli.drill;
+
+import org.jspecify.annotations.NullMarked;

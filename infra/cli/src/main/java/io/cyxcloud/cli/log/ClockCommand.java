@@ -1,0 +1,95 @@
+package io.cyxcloud.cli.log;
+
+import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.clock.core.PartitionClock;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.error.OperatorException;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+
+/** Confirms a jump of the brokers' clock that log time has not followed. */
+@Command(name = "clock", description = "Confirm a jump of the brokers' clock.")
+@SuppressWarnings("NullAway.Init") // picocli sets the field
+public final class ClockCommand {
+    private static final byte[] KEY = RecordKeys.ofText("time");
+
+    @Spec private CommandSpec spec;
+
+    @Command(
+            name = "confirm",
+            description = "Confirm that the brokers' clock is right, and set log time to it.",
+            footer = {
+                "Use it when 'cyxcloud status' reports a clock jump that is real, for example after"
+                    + " the cluster was stopped for days. This machine's clock must agree with the"
+                    + " brokers'.",
+                "After a forward jump, history, lifecycles and Object Lock retention expire as if"
+                        + " that time had passed. This cannot be undone."
+            })
+    int confirm(@Mixin BrokerOptions broker) throws InterruptedException {
+        KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("clock"));
+        try (EventLog log = new EventLog(kafka, "cyxcloud-clock", EventLog.Limits.LOW_LATENCY)) {
+            int partitions = log.partitionCount(Topics.OBJECT_COMMANDS);
+            // Each partition's leader has its own clock. Check all before confirming any.
+            for (int partition = 0; partition < partitions; partition++) {
+                requireAgreement(log, partition);
+            }
+            long nowMs = System.currentTimeMillis();
+            for (int partition = 0; partition < partitions; partition++) {
+                var _ =
+                        log.append(
+                                        Topics.OBJECT_COMMANDS,
+                                        partition,
+                                        KEY,
+                                        new ConfirmTime(newId(), nowMs))
+                                .get();
+            }
+            PrintWriter out = spec.commandLine().getOut();
+            out.printf(
+                    "Confirmed %s as the time of %d object partitions.%n",
+                    Instant.ofEpochMilli(nowMs), partitions);
+            out.flush();
+            return 0;
+        } catch (ExecutionException | LogUnavailableException e) {
+            throw new OperatorException(
+                    "Could not confirm the time; run the command again: " + e.getMessage(), e);
+        }
+    }
+
+    private static void requireAgreement(EventLog log, int partition)
+            throws InterruptedException, ExecutionException {
+        LogPosition at =
+                log.append(Topics.OBJECT_COMMANDS, partition, KEY, new IdleTick(newId())).get();
+        long stampMs = log.times().find(Topics.OBJECT_COMMANDS, at).orElseThrow();
+        long nowMs = System.currentTimeMillis();
+        if (!PartitionClock.agree(nowMs, stampMs)) {
+            throw new OperatorException(
+                    "Nothing was confirmed: the leader of %s/%d has %s, but this machine has %s. Correct the wrong clock first."
+                            .formatted(
+                                    Topics.OBJECT_COMMANDS,
+                                    partition,
+                                    Instant.ofEpochMilli(stampMs),
+                                    Instant.ofEpochMilli(nowMs)));
+        }
+    }
+
+    private static CommandId newId() {
+        return new CommandId(UUID.randomUUID());
+    }
+}

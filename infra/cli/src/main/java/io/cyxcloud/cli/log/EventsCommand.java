@@ -1,0 +1,179 @@
+package io.cyxcloud.cli.log;
+
+import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.events.log.EventTail;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.json.EventJson;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.io.BufferedOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+
+/** Prints the event log as JSON, one record per line, in order within each partition. */
+@Command(name = "events", description = "Print events as JSON lines.")
+public final class EventsCommand implements Callable<Integer> {
+    private static final String PREFIX = "cyx.";
+
+    @Option(
+            names = "--topic",
+            paramLabel = "T",
+            description =
+                    "Topic to read, such as object-events. May be repeated. Default: all except"
+                        + " heartbeats and access-log.")
+    private List<String> topics = new ArrayList<>();
+
+    @Option(
+            names = "--from",
+            description =
+                    "Start position: ${COMPLETION-CANDIDATES}. Default: now with --follow,"
+                        + " otherwise beginning.")
+    private EventTail.@Nullable From from;
+
+    @Option(names = "--follow", description = "Keep printing new events until Ctrl-C.")
+    private boolean follow;
+
+    @Mixin private BrokerOptions broker = new BrokerOptions();
+
+    private final PrintStream out =
+            new PrintStream(
+                    new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)),
+                    false,
+                    StandardCharsets.UTF_8);
+
+    @Override
+    public Integer call() throws InterruptedException {
+        List<Topic<?>> selected = selected();
+        CyxConfig.Kafka kafka = broker.awaitKafka("events");
+        KafkaAccess access = BrokerLink.access(kafka);
+        EventTail.From start =
+                from != null ? from : follow ? EventTail.From.NOW : EventTail.From.BEGINNING;
+        if (follow) {
+            follow(access, selected, start);
+        } else {
+            selected.forEach(topic -> drain(access, topic, start));
+            out.flush();
+        }
+        return 0;
+    }
+
+    private List<Topic<?>> selected() {
+        List<Topic<?>> selected = new ArrayList<>();
+        for (String name : topics) {
+            String full = name.startsWith(PREFIX) ? name : PREFIX + name;
+            selected.add(
+                    Topics.ALL.stream()
+                            .filter(topic -> topic.name().equals(full))
+                            .findFirst()
+                            .orElseThrow(() -> unknownTopic(name)));
+        }
+        if (selected.isEmpty()) {
+            Topics.ALL.stream()
+                    .filter(topic -> !Topics.HIGH_VOLUME.contains(topic))
+                    .forEach(selected::add);
+        }
+        return selected;
+    }
+
+    private static OperatorException unknownTopic(String name) {
+        return new OperatorException(
+                "unknown topic "
+                        + name
+                        + "; available topics: "
+                        + Topics.ALL.stream()
+                                .map(topic -> topic.name().substring(PREFIX.length()))
+                                .collect(Collectors.joining(", ")));
+    }
+
+    private <T> void drain(KafkaAccess access, Topic<T> topic, EventTail.From start) {
+        EventTail<T> tail = new EventTail<>(access, topic, start);
+        try {
+            tail.drain(printer(topic, () -> {}));
+        } finally {
+            tail.closeIdle();
+        }
+    }
+
+    private void follow(KafkaAccess access, List<Topic<?>> selected, EventTail.From start)
+            throws InterruptedException {
+        CountDownLatch finished = new CountDownLatch(1);
+        AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
+        for (Topic<?> topic : selected) {
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("tail-" + topic)
+                    .start(() -> {
+                        try {
+                            run(access, topic, start);
+                        } catch (RuntimeException e) {
+                            failure.compareAndSet(null, e);
+                        } finally {
+                            finished.countDown();
+                        }
+                    });
+        }
+        finished.await(); // Returns when stdout is closed or a tail fails. Ctrl-C ends the process.
+        RuntimeException failed = failure.get();
+        if (failed != null && !out.checkError()) {
+            throw failed;
+        }
+    }
+
+    private <T> void run(KafkaAccess access, Topic<T> topic, EventTail.From start) {
+        EventTail<T> tail = new EventTail<>(access, topic, start);
+        tail.run(
+                printer(
+                        topic,
+                        () -> {
+                            out.flush();
+                            if (out.checkError()) {
+                                tail.close();
+                            }
+                        }));
+    }
+
+    /** Printed in place of a record that cannot be decoded. */
+    record Quarantined(String reason) {}
+
+    private <T> EventTail.Sink<T> printer(Topic<T> topic, Runnable afterLine) {
+        return new EventTail.Sink<>() {
+            @Override
+            public void accept(LogPosition position, long timestampMs, T value) {
+                print(topic, position, timestampMs, value);
+                afterLine.run();
+            }
+
+            @Override
+            public void quarantined(LogPosition position, long timestampMs, String reason) {
+                print(topic, position, timestampMs, new Quarantined(reason));
+                afterLine.run();
+            }
+        };
+    }
+
+    private void print(Topic<?> topic, LogPosition position, long at, Object value) {
+        String line = EventJson.line(topic, position, at, value);
+        synchronized (out) {
+            out.println(line);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.cyxcloud.cli.objects;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
+import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
+import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
+import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
+import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
+import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
+import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
+import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
+import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
+import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
+import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.server.json.EventJson;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * An event in an object's history. Pure.
+ *
+ * @param atMs log time of the event, in Unix ms
+ */
+record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object event) {
+    /** Returns the event in the format of {@code cyxcloud events}. */
+    String json() {
+        return EventJson.line(topic, position, atMs, event);
+    }
+
+    String text() {
+        return Instant.ofEpochMilli(atMs)
+                + "  "
+                + (event instanceof ObjectEvent of ? describe(of) : fields(event));
+    }
+
+    /** Returns the streams that this event commits. */
+    List<StreamId> streams() {
+        return switch (event) {
+            case ObjectCommitted(_, _, _, var version, _, _, _)
+                    when version.body() instanceof Streamed streamed ->
+                    streamed.streams().stream().map(StreamManifest::stream).toList();
+            case PartCommitted(_, _, _, var part) -> List.of(part.stream().stream());
+            default -> List.of();
+        };
+    }
+
+    private static String describe(ObjectEvent event) {
+        return switch (event) {
+            case ObjectCommitted of ->
+                    String.format(
+                            Locale.ROOT,
+                            "written: %,d bytes, etag %s, %s",
+                            of.version().sizeBytes(),
+                            of.version().etag(),
+                            version(of.sequence(), of.version().id()));
+            case DeleteMarkerCreated of ->
+                    "delete marker created: " + version(of.sequence(), of.version());
+            case ObjectDeleted of -> "permanently deleted: " + version(of.sequence(), of.version());
+            case ObjectErased of ->
+                    "erased by %s, including history: %s"
+                            .formatted(
+                                    of.requestedBy(),
+                                    of.versions().stream()
+                                            .map(id -> id.value().toString())
+                                            .collect(Collectors.joining(", ")));
+            case ObjectTagged of ->
+                    "tagged " + of.tags() + ": " + version(of.sequence(), of.version());
+            case ObjectRetentionSet of ->
+                    "retention "
+                            + EventJson.render(of.retention())
+                            + ": "
+                            + version(of.sequence(), of.version());
+            case ObjectLegalHoldSet of ->
+                    "legal hold "
+                            + (of.legalHold() ? "on: " : "off: ")
+                            + version(of.sequence(), of.version());
+            case ObjectAclSet of -> "ACL changed: " + version(of.sequence(), of.version());
+            case UploadStarted of -> "upload started: " + of.upload();
+            case PartCommitted of ->
+                    String.format(
+                            Locale.ROOT,
+                            "part %d: %,d bytes, upload %s",
+                            of.part().number(),
+                            of.part().sizeBytes(),
+                            of.upload());
+            case UploadCompleted of -> "upload completed: " + of.upload();
+            case UploadAborted of -> "upload aborted: " + of.upload();
+            case BucketFenced _, BucketUnfenced _, BucketRulesApplied _ -> fields(event);
+        };
+    }
+
+    /** Formats an id that identifies the version exactly, even if its S3 version id is null. */
+    private static String version(long sequence, VersionId id) {
+        return "version " + new ExactVersion(sequence, id).text();
+    }
+
+    private static String fields(Object event) {
+        JsonNode fields = EventJson.render(event);
+        if (fields instanceof ObjectNode object) {
+            object.remove("type");
+        }
+        return event.getClass().getSimpleName() + " " + fields;
+    }
+}

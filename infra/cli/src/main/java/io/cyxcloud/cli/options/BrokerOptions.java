@@ -1,0 +1,100 @@
+package io.cyxcloud.cli.options;
+
+import io.cyxcloud.cli.dev.DevDatabase;
+import io.cyxcloud.cli.dev.DevDirectory;
+import io.cyxcloud.cli.dev.DevPorts;
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.config.sections.SchemaSection;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.nio.file.Path;
+
+/** The options with which a client command connects to a cluster's brokers. */
+public final class BrokerOptions {
+    @Option(
+            names = "--bootstrap",
+            paramLabel = "HOST:PORT",
+            description = "Broker address (default: that of the dev cluster in --data).")
+    private @Nullable String bootstrap;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            defaultValue = "data",
+            description = "Data directory of a dev cluster (default: ${DEFAULT-VALUE}).")
+    private Path data = Path.of("data");
+
+    @Mixin private ConfigOptions config = new ConfigOptions();
+
+    /**
+     * Waits a few seconds for a broker that has the topics, and returns the Kafka configuration.
+     *
+     * @param command the command name, reported as the source of the short wait limit
+     */
+    public CyxConfig.Kafka awaitKafka(String command) throws InterruptedException {
+        return awaitCluster(command).kafka();
+    }
+
+    /**
+     * Waits in the same way, and returns the full configuration, including metadata addresses and
+     * TLS files.
+     */
+    public CyxConfig awaitCluster(String command) throws InterruptedException {
+        CyxConfig loaded = awaitBroker(command);
+        try (BrokerLink broker = new BrokerLink(loaded.kafka())) {
+            broker.awaitTopics();
+        }
+        return loaded;
+    }
+
+    /** Waits a few seconds for a broker, without requiring any topics. */
+    public CyxConfig awaitBroker(String command) throws InterruptedException {
+        CyxConfig loaded = load(command);
+        SchemaSection.installSources(loaded);
+        try (BrokerLink broker = new BrokerLink(loaded.kafka())) {
+            broker.awaitBroker();
+        }
+        return loaded;
+    }
+
+    /** Returns the dev cluster's directory, which may not exist. */
+    public Path data() {
+        return data;
+    }
+
+    /** Loads the configuration without contacting the cluster. */
+    public CyxConfig load(String command) {
+        return loader(command, DevDirectory.operator(data)).load();
+    }
+
+    /** Returns a configuration loader that uses the gateway's certificate. */
+    ConfigLoader gatewayLoader(String command) {
+        return loader(command, DevDirectory.gateway(data));
+    }
+
+    private ConfigLoader loader(String command, TlsFiles certificate) {
+        ConfigLoader loader = config.loader().set("kafka.waitMax", "5s", command);
+        DevPorts.read(data).ifPresent(ports -> preset(loader, ports, certificate));
+        if (bootstrap != null) {
+            loader.set("kafka.bootstrapServers", bootstrap, "--bootstrap");
+        }
+        return loader;
+    }
+
+    private void preset(ConfigLoader loader, DevPorts ports, TlsFiles certificate) {
+        loader.setIfAbsent("kafka.bootstrapServers", ports.bootstrapServers())
+                .setIfAbsent("ingest.keyFile", DevDirectory.keyFile(data).toString())
+                .setIfAbsent("placement.query", ports.queryServers())
+                .setIfAbsent("projection.jdbcUrl", DevDatabase.jdbcUrl(ports.database()))
+                .setIfAbsent("tls.certificate", certificate.certificate().toString())
+                .setIfAbsent("tls.key", certificate.key().toString())
+                .setIfAbsent("tls.authority", certificate.authority().toString());
+    }
+}

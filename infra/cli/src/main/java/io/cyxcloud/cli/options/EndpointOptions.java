@@ -1,0 +1,138 @@
+package io.cyxcloud.cli.options;
+
+import io.cyxcloud.cli.dev.DevPorts;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.server.roles.EmbeddedGateway;
+import io.cyxcloud.tools.s3client.CredentialSource;
+import io.cyxcloud.tools.s3client.Credentials;
+import io.cyxcloud.tools.transfer.S3Endpoint;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Options that select the S3 endpoint and the credentials for a command. */
+public final class EndpointOptions {
+    private static final Logger LOG = LoggerFactory.getLogger(EndpointOptions.class);
+    private static final int PROBE_MS_MAX = 2_000;
+
+    @Option(
+            names = "--endpoint",
+            paramLabel = "URL",
+            description =
+                    "S3 endpoint. Credentials come from the default AWS provider chain. Default:"
+                        + " AWS_ENDPOINT_URL, or the dev cluster in --data with its root key.")
+    private @Nullable String endpoint;
+
+    @Option(
+            names = "--direct",
+            description =
+                    "Bypass the gateways and connect to metadata and storage nodes directly, as"
+                        + " root. Requires a gateway configuration (--config) or a dev cluster"
+                        + " (--data).")
+    private boolean direct;
+
+    @Mixin private BrokerOptions cluster = new BrokerOptions();
+
+    /** Opens the selected endpoint. The caller must close it. */
+    public S3Endpoint open() {
+        if (direct) {
+            return direct();
+        }
+        String given = endpoint == null ? System.getenv("AWS_ENDPOINT_URL") : endpoint;
+        if (given == null) {
+            return open("http://127.0.0.1:" + devCluster().gateway(), rootKey());
+        }
+        if (!given.matches("https?://.+")) {
+            throw new OperatorException(
+                    "invalid endpoint '" + given + "': expected http://HOST:PORT");
+        }
+        return open(given, DefaultCredentialsProvider.builder().build());
+    }
+
+    /**
+     * Starts an embedded gateway in this process, because only the gateway implements S3 semantics.
+     */
+    private S3Endpoint direct() {
+        if (endpoint != null) {
+            throw new OperatorException("--direct and --endpoint cannot be used together");
+        }
+        try {
+            EmbeddedGateway gateway = EmbeddedGateway.start(cluster.gatewayLoader("--direct"));
+            RootCredentials root = gateway.root();
+            return new S3Endpoint(
+                    gateway.endpoint(),
+                    gateway.region(),
+                    provider(root.accessKey(), root.secret()),
+                    gateway::close);
+        } catch (IOException e) {
+            throw new OperatorException("--direct: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new OperatorException("interrupted", e);
+        }
+    }
+
+    private static S3Endpoint open(String url, AwsCredentialsProvider credentials) {
+        URI endpoint = URI.create(url);
+        requireListening(endpoint);
+        String region = System.getenv().getOrDefault("AWS_REGION", "us-east-1");
+        return new S3Endpoint(endpoint, region, credentials);
+    }
+
+    /** Fails fast if the port is closed. The SDK can wait for minutes on a refused connection. */
+    private static void requireListening(URI endpoint) {
+        int port = endpoint.getPort();
+        if (port < 0) {
+            port = endpoint.getScheme().equals("https") ? 443 : 80;
+        }
+        try (Socket probe = new Socket()) {
+            probe.connect(new InetSocketAddress(endpoint.getHost(), port), PROBE_MS_MAX);
+        } catch (ConnectException e) {
+            throw new OperatorException(
+                    "connection refused by " + endpoint + ": is the gateway running?", e);
+        } catch (IOException e) {
+            LOG.debug(
+                    "cannot connect to {} directly; it may be reachable through a proxy",
+                    endpoint,
+                    e);
+        }
+    }
+
+    private DevPorts devCluster() {
+        return DevPorts.read(cluster.data())
+                .orElseThrow(() ->
+                        new OperatorException(
+                                "no endpoint specified: set --endpoint or AWS_ENDPOINT_URL, or use"
+                                    + " --data for a dev cluster, or --direct"));
+    }
+
+    private AwsCredentialsProvider rootKey() {
+        Path file = cluster.data().resolve("credentials");
+        Credentials found =
+                CredentialSource.find(null, null, Map.of(), file)
+                        .orElseThrow(() -> new OperatorException("no key pair found in " + file));
+        return provider(found.accessKey(), found.secretKey());
+    }
+
+    private static AwsCredentialsProvider provider(String accessKey, String secret) {
+        return StaticCredentialsProvider.create(AwsBasicCredentials.create(accessKey, secret));
+    }
+}

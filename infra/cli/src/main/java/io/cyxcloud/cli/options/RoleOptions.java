@@ -1,0 +1,69 @@
+package io.cyxcloud.cli.options;
+
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.process.ChildProcess;
+import io.cyxcloud.server.process.LogSetup;
+import io.cyxcloud.server.process.ShutdownSignal;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/** Options and lifecycle shared by all commands that run a single role. */
+public final class RoleOptions {
+    /**
+     * Starts a role. Closing the returned object stops it. If the role stops on its own, it passes
+     * the reason to the callback.
+     */
+    public interface RoleStarter {
+        AutoCloseable start(CyxConfig config, Consumer<String> onFailure) throws Exception;
+    }
+
+    @Mixin private ConfigOptions config = new ConfigOptions();
+
+    @Option(names = "--child", hidden = true, description = "Exit when standard input is closed.")
+    private boolean child;
+
+    @Option(
+            names = "--log-file",
+            paramLabel = "FILE",
+            description = "Write the log to this file instead of standard error.")
+    private @Nullable Path logFile;
+
+    /** Runs the role until the process receives a stop request. */
+    public int run(RoleStarter start) throws Exception {
+        if (logFile == null) {
+            LogSetup.toConsole();
+        } else {
+            LogSetup.toFile(logFile);
+        }
+        CyxConfig loaded = config.loader().load();
+        ShutdownSignal stop = ShutdownSignal.install(child);
+        AutoCloseable role;
+        try {
+            role = start.start(loaded, stop::fail);
+        } catch (Exception e) {
+            stop.startupFinished();
+            if (stop.isRequested()) {
+                return 0;
+            }
+            throw e;
+        }
+        try (role) {
+            if (child) {
+                System.out.println(ChildProcess.STARTED);
+            }
+            stop.await();
+        }
+        String failure = stop.failure();
+        if (failure != null) {
+            throw new OperatorException(failure);
+        }
+        return 0;
+    }
+}

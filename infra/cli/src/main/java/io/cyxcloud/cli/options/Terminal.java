@@ -1,0 +1,66 @@
+package io.cyxcloud.cli.options;
+
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.tools.transfer.TransferLocation;
+import io.cyxcloud.tools.transfer.TransferProgress;
+import io.cyxcloud.tools.transfer.TransferProgress.Outcome;
+import io.cyxcloud.tools.transfer.Transfers;
+import io.cyxcloud.tools.transfer.core.MirrorPlan;
+
+import picocli.CommandLine.Model.CommandSpec;
+
+import java.io.Console;
+import java.io.PrintWriter;
+import java.util.Optional;
+
+/** Terminal interaction for commands: confirmation prompts, progress and results. */
+public final class Terminal {
+    private Terminal() {}
+
+    /**
+     * Prompts for confirmation and returns whether the user agreed.
+     *
+     * @throws OperatorException if there is no terminal
+     */
+    public static boolean confirm(String prompt) {
+        Console console =
+                console()
+                        .orElseThrow(() ->
+                                new OperatorException(
+                                        "cannot prompt for confirmation without a terminal; use"
+                                            + " --yes"));
+        String response = console.readLine("%s? [y/N] ", prompt);
+        return response != null && response.strip().equalsIgnoreCase("y");
+    }
+
+    /** Returns the console if it is an interactive terminal. */
+    private static Optional<Console> console() {
+        return Optional.ofNullable(System.console()).filter(Console::isTerminal);
+    }
+
+    public static TransferProgress progress(CommandSpec spec, int fileCount, long byteCount) {
+        return new TransferProgress(
+                spec.commandLine().getErr(), console().isPresent(), fileCount, byteCount);
+    }
+
+    /** Copies with a progress display and reports each failure. */
+    public static Outcome copy(
+            CommandSpec spec,
+            Transfers transfers,
+            TransferLocation source,
+            TransferLocation target,
+            MirrorPlan plan) {
+        try (TransferProgress progress = progress(spec, plan.copies().size(), plan.copyBytes())) {
+            transfers.copy(source, target, plan.copies(), progress);
+            return progress.outcome();
+        }
+    }
+
+    /** Prints a command's result: as JSON to stdout, or as text to stderr. */
+    public static void printResult(CommandSpec spec, boolean json, Record result) {
+        PrintWriter out = json ? spec.commandLine().getOut() : spec.commandLine().getErr();
+        out.println(json ? EventJson.render(result) : result);
+        out.flush();
+    }
+}

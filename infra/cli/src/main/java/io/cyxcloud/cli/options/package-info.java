@@ -1,0 +1,5 @@
+/** Options and terminal handling shared by several commands. */
+@NullMarked
+package io.cyxcloud.cli.options;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,144 @@
+package io.cyxcloud.cli.recovery;
+
+import io.cyxcloud.cli.options.EndpointOptions;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.tools.salvage.DirectoryTarget;
+import io.cyxcloud.tools.salvage.EndpointTarget;
+import io.cyxcloud.tools.salvage.Salvage;
+import io.cyxcloud.tools.salvage.Salvage.Selection;
+import io.cyxcloud.tools.salvage.SalvageReport;
+import io.cyxcloud.tools.transfer.TransferLocation;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+/** Recovers objects from node disks when the event log and all of its exports are lost. */
+@Command(
+        name = "salvage",
+        description = "Recover objects from node disks after the log is lost.",
+        footer = {
+            "Use it when there is no export of the log, or to recover objects written after the"
+                + " last export.",
+            "The nodes must be stopped, and all their data directories must be accessible on this"
+                + " machine. Objects are recovered with their metadata and tags. The result may"
+                + " include deleted objects and incomplete uploads. Objects up to"
+                + " ingest.inlineSizeMax are stored only in the log and are recovered from the"
+                + " newest log copy on a node (node.logCopyMax).",
+            "Examples:",
+            "  cyxcloud salvage data/nodes --to restored",
+            "  cyxcloud salvage /mnt/node-* --key-file master.key --to s3:// --endpoint URL",
+            "Exit code: 0 if every object found was recovered, 1 otherwise."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class SalvageCommand implements Callable<Integer> {
+    @Parameters(
+            paramLabel = "DIR",
+            arity = "1..*",
+            description = "Node data directories, or their parent directories.")
+    private List<Path> directories;
+
+    @Option(
+            names = "--to",
+            paramLabel = "LOCATION",
+            required = true,
+            description = "A new directory, or s3:// to create new buckets at the endpoint.")
+    private String to;
+
+    @Option(
+            names = "--key-file",
+            paramLabel = "FILE",
+            defaultValue = "data/keys/master.key",
+            description = "The gateways' key file (default: ${DEFAULT-VALUE}).")
+    private Path keyFile;
+
+    @Option(
+            names = "--passphrase",
+            paramLabel = "FILE",
+            description = "File that contains the key file's passphrase.")
+    private @Nullable Path passphrase;
+
+    @Option(
+            names = "--bucket",
+            paramLabel = "NAME",
+            description = "Recover only this bucket. May be repeated.")
+    private Set<String> buckets = new HashSet<>();
+
+    @Option(
+            names = "--versions",
+            description = "With --to s3://, also recover overwritten objects as versions.")
+    private boolean versions;
+
+    @Option(names = "--json", description = "Print the result as JSON.")
+    private boolean json;
+
+    @Mixin private EndpointOptions endpoint = new EndpointOptions();
+
+    @Spec private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException {
+        PrintWriter err = spec.commandLine().getErr();
+        try (Salvage salvage = new Salvage(directories, keys(), err::println)) {
+            SalvageReport report = run(salvage);
+            PrintWriter out = spec.commandLine().getOut();
+            out.println(json ? EventJson.render(report).toString() : text(report));
+            out.flush();
+            return report.isComplete() ? 0 : 1;
+        }
+    }
+
+    private SalvageReport run(Salvage salvage) throws IOException {
+        if (!to.equals(TransferLocation.S3_SCHEME)) {
+            return salvage.run(new Selection(buckets, false), new DirectoryTarget(Path.of(to)));
+        }
+        try (EndpointTarget target = new EndpointTarget(endpoint.open(), versions)) {
+            return salvage.run(new Selection(buckets, versions), target);
+        }
+    }
+
+    private KeyRing keys() throws IOException {
+        if (!Files.exists(keyFile)) { // Opening a missing key file would create a new one.
+            throw new OperatorException(
+                    keyFile + " does not exist: expected the gateways' key file");
+        }
+        try {
+            return passphrase == null
+                    ? FileKeyProvider.open(keyFile)
+                    : FileKeyProvider.open(keyFile, passphrase);
+        } catch (IngestException e) {
+            throw new OperatorException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static String text(SalvageReport report) {
+        return "%,d versions of %,d objects recovered, %,d bytes; %,d failed\n%,d streams: %,d unlabelled, %,d incomplete; %,d inline bodies from the log"
+                .formatted(
+                        report.versionCount(),
+                        report.objectCount(),
+                        report.byteCount(),
+                        report.failedCount(),
+                        report.streamCount(),
+                        report.unlabelledCount(),
+                        report.incompleteCount(),
+                        report.loggedCount());
+    }
+}

@@ -1,0 +1,22 @@
+package io.cyxcloud.cli.roles;
+
+import io.cyxcloud.cli.options.RoleOptions;
+import io.cyxcloud.server.roles.RoleKind;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+import java.util.concurrent.Callable;
+
+/** Runs the delivery of S3 event notifications in this process. */
+@Command(
+        name = "notifications",
+        description = "Deliver S3 event notifications to webhooks and Kafka topics.")
+public final class NotificationsCommand implements Callable<Integer> {
+    @Mixin private RoleOptions role = new RoleOptions();
+
+    @Override
+    public Integer call() throws Exception {
+        return role.run(RoleKind.NOTIFICATIONS::start);
+    }
+}

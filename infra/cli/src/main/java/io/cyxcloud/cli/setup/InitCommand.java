@@ -1,0 +1,131 @@
+package io.cyxcloud.cli.setup;
+
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.server.pki.CertificateAuthority;
+import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/**
+ * {@code cyxcloud init}: generates the files that a cluster's processes need before they first
+ * start.
+ */
+@Command(
+        name = "init",
+        description = {
+            "Generate the secrets for a multi-machine cluster.",
+            "Creates the CA, a certificate per process, the root key pair and the master key file.",
+            "Existing files are kept, so you can run it again to add processes."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class InitCommand implements Callable<Integer> {
+    @Spec CommandSpec spec;
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            defaultValue = "secrets",
+            description = "Output directory (default: ${DEFAULT-VALUE}).")
+    Path dir;
+
+    @Option(
+            names = "--json",
+            description = "Print each process's files as one JSON object per line.")
+    boolean json;
+
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "ROLE:NAME",
+            converter = IdentityConverter.class,
+            description =
+                    "Processes to issue certificates for. ROLE is node, gateway, placement, repair"
+                        + " or operator (the console and CLI commands that query metadata). NAME is"
+                        + " the host name; for a node it is also the node.id.")
+    List<PeerIdentity> identities;
+
+    /** Parses an identity such as {@code node:dc1-n1}. */
+    static final class IdentityConverter implements ITypeConverter<PeerIdentity> {
+        @Override
+        public PeerIdentity convert(String text) {
+            int colon = text.indexOf(':');
+            if (colon < 0) {
+                throw new TypeConversionException("'" + text + "': expected ROLE:NAME");
+            }
+            try {
+                return new PeerIdentity(
+                        PeerRole.parse(text.substring(0, colon)), text.substring(colon + 1));
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    private record Issued(String role, String name, String certificate, String key) {
+        static Issued of(PeerIdentity identity, TlsFiles files) {
+            return new Issued(
+                    identity.role().text(),
+                    identity.name(),
+                    files.certificate().toString(),
+                    files.key().toString());
+        }
+
+        @Override
+        public String toString() {
+            return role + " " + name + ": " + certificate;
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        PrintWriter out = spec.commandLine().getOut();
+        Path pki = dir.resolve("pki");
+        CertificateAuthority authority = CertificateAuthority.openOrCreate(pki, Clock.systemUTC());
+        Path credentials = dir.resolve("credentials");
+        if (!Files.exists(credentials)) {
+            var _ = RootCredentials.generate(credentials);
+        }
+        Path keys = dir.resolve("keys").resolve("master.key");
+        DurableFiles.createParents(keys);
+        try {
+            var _ = FileKeyProvider.open(keys);
+        } catch (IngestException e) {
+            throw new OperatorException(keys + ": " + e.getMessage(), e);
+        }
+        for (PeerIdentity identity : identities) {
+            TlsFiles files = authority.issueIfAbsent(identity, List.of(identity.name()));
+            Issued issued = Issued.of(identity, files);
+            out.println(json ? EventJson.render(issued) : issued);
+        }
+        if (json) {
+            return 0;
+        }
+        out.printf(
+                "copy to every process: its certificate and key, and %s%n", pki.resolve("ca.crt"));
+        out.printf("also copy to gateways: %s and %s%n", credentials, keys);
+        out.printf(
+                "do not deploy %s; store it safely, with a backup of %s%n",
+                pki.resolve("ca.key"), keys);
+        return 0;
+    }
+}

@@ -1,0 +1,340 @@
+package io.cyxcloud.cli.setup;
+
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.KeyFile;
+import io.cyxcloud.ingest.keys.KeySet;
+import io.cyxcloud.ingest.keys.KeyShares;
+import io.cyxcloud.ingest.keys.Passphrase;
+import io.cyxcloud.ingest.keys.TransitLock;
+import io.cyxcloud.server.config.ConfigValue;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.json.EventJson;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** Manages the master key file, whose keys wrap the data keys. */
+@Command(name = "keys", description = "Create, rotate, lock, split and recover the master keys.")
+public final class KeysCommand {
+    /** Options that select the key file and its current passphrase. */
+    static final class KeyOption {
+        @Option(
+                names = "--key-file",
+                paramLabel = "FILE",
+                defaultValue = "data/keys/master.key",
+                description = "Master key file (default: ${DEFAULT-VALUE}).")
+        private Path file = Path.of("");
+
+        @Option(
+                names = "--current",
+                paramLabel = "FILE",
+                description =
+                        "File that contains the current passphrase, if the key file is locked.")
+        private @Nullable Path current;
+
+        private <T> T open(KeyFileAction<T> step) throws IOException {
+            try (Passphrase currentPassphrase = current == null ? null : Passphrase.read(current)) {
+                return step.apply(currentPassphrase);
+            } catch (NoSuchFileException e) {
+                throw new OperatorException(e.getFile() + " does not exist", e);
+            } catch (IngestException e) {
+                throw new OperatorException(String.valueOf(e.getMessage()), e);
+            }
+        }
+
+        private void change(UnaryOperator<KeySet> change) throws IOException {
+            var _ = open(currentPassphrase -> KeyFile.change(file, currentPassphrase, change));
+        }
+    }
+
+    private interface KeyFileAction<T> {
+        T apply(@Nullable Passphrase current) throws IOException;
+    }
+
+    @Command(name = "list", description = "List the keys. Does not print key material.")
+    int list(
+            @Mixin KeyOption key,
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
+            throws IOException {
+        KeySet keys = key.open(currentPassphrase -> KeyFile.read(key.file, currentPassphrase));
+        if (json) {
+            System.out.print(EventJson.lines(keys.summaries()));
+            return 0;
+        }
+        System.out.printf("%-40s %8s  %-24s %s%n", "KEY", "VERSIONS", "NEWEST SINCE", "STATE");
+        for (KeySet.Summary summary : keys.summaries()) {
+            System.out.printf(
+                    "%-40s %8d  %-24s %s%n",
+                    summary.name(),
+                    summary.versionCount(),
+                    summary.fromMs() == 0 ? "initial" : Instant.ofEpochMilli(summary.fromMs()),
+                    summary.enabled() ? "enabled" : "disabled");
+        }
+        return 0;
+    }
+
+    @Command(
+            name = "create",
+            description = "Create a named key that clients can select with SSE-KMS.")
+    int create(@Mixin KeyOption key, @Parameters(paramLabel = "NAME") String name)
+            throws IOException {
+        key.change(keys -> keys.create(name, System.currentTimeMillis()));
+        System.out.println("created " + name);
+        return 0;
+    }
+
+    @Command(
+            name = "rotate",
+            description =
+                    "Create a new version of a key. New objects use it; existing objects are"
+                        + " unchanged and remain readable.")
+    int rotate(
+            @Mixin KeyOption key,
+            @Option(
+                            names = "--after",
+                            paramLabel = "TIME",
+                            defaultValue = "0s",
+                            description =
+                                    "Delay before the new version is used, such as 1h. Distribute"
+                                        + " the file to every gateway within this time.")
+                    String after,
+            @Parameters(
+                            paramLabel = "NAME",
+                            arity = "0..1",
+                            defaultValue = KeySet.MASTER,
+                            description =
+                                    "Key name (default: ${DEFAULT-VALUE}, the cluster's default"
+                                        + " key).")
+                    String name)
+            throws IOException {
+        Instant from = Instant.now().plus(delay(after));
+        key.change(keys -> keys.rotate(name, from.toEpochMilli()));
+        System.out.println("rotated " + name + "; the new version is used from " + from);
+        return 0;
+    }
+
+    private static Duration delay(String text) {
+        try {
+            return ConfigValue.duration(text);
+        } catch (IllegalArgumentException e) {
+            throw new OperatorException(
+                    "--after " + text + ": expected a duration such as 10m or 1h", e);
+        }
+    }
+
+    @Command(
+            name = "disable",
+            description =
+                    "Disable a key. Objects that it protects cannot be read or written until it is"
+                        + " enabled again.")
+    int disable(@Mixin KeyOption key, @Parameters(paramLabel = "NAME") String name)
+            throws IOException {
+        key.change(keys -> keys.enable(name, false));
+        System.out.println("disabled " + name);
+        return 0;
+    }
+
+    @Command(name = "enable", description = "Enable a disabled key.")
+    int enable(@Mixin KeyOption key, @Parameters(paramLabel = "NAME") String name)
+            throws IOException {
+        key.change(keys -> keys.enable(name, true));
+        System.out.println("enabled " + name);
+        return 0;
+    }
+
+    @Command(
+            name = "lock",
+            description =
+                    "Lock the key file with a passphrase (Argon2id), or change its passphrase. The"
+                        + " keys do not change.")
+    int lock(
+            @Mixin KeyOption key,
+            @Option(
+                            names = "--passphrase",
+                            paramLabel = "FILE",
+                            required = true,
+                            description =
+                                    "File that contains the new passphrase. Must have mode 600.")
+                    Path next)
+            throws IOException {
+        var _ =
+                key.open(currentPassphrase -> {
+                    try (Passphrase newPassphrase = Passphrase.read(next)) {
+                        KeyFile.lock(key.file, currentPassphrase, newPassphrase);
+                        return next;
+                    }
+                });
+        System.out.println(
+                "locked %s; gateways need ingest.keyPassphrase: %s".formatted(key.file, next));
+        return 0;
+    }
+
+    @Command(
+            name = "transit",
+            description =
+                    "Generate a passphrase that is protected by HashiCorp Vault's transit engine"
+                        + " and never displayed.",
+            footer = {
+                "Next, lock the key file with it. Gateways contact Vault at startup and whenever"
+                    + " the key file changes.",
+                "Example:",
+                "  cyxcloud keys transit --engine https://vault:8200/v1/transit --name cyxcloud"
+                        + " --token /run/vault/token --to passphrase",
+                "  cyxcloud keys lock --passphrase passphrase"
+            })
+    int transit(
+            @Option(
+                            names = "--engine",
+                            required = true,
+                            paramLabel = "URL",
+                            description = "URL at which the transit engine is mounted.")
+                    URI engine,
+            @Option(
+                            names = "--name",
+                            required = true,
+                            paramLabel = "KEY",
+                            description = "Name of the transit key in Vault.")
+                    String name,
+            @Option(
+                            names = "--token",
+                            required = true,
+                            paramLabel = "FILE",
+                            description =
+                                    "File that contains a Vault token. Gateways read their token"
+                                        + " from the same path.")
+                    Path token,
+            @Option(
+                            names = "--to",
+                            required = true,
+                            paramLabel = "FILE",
+                            description = "Passphrase file to create.")
+                    Path file)
+            throws IOException {
+        if (Files.exists(file)) {
+            throw new OperatorException(file + " already exists");
+        }
+        try {
+            TransitLock.generate(engine, name, token.toAbsolutePath()).write(file);
+        } catch (NoSuchFileException e) {
+            throw new OperatorException(e.getFile() + " does not exist", e);
+        } catch (IngestException e) {
+            throw new OperatorException(String.valueOf(e.getMessage()), e);
+        }
+        System.out.println("created " + file);
+        return 0;
+    }
+
+    @Command(
+            name = "unlock",
+            description = "Remove the passphrase. The key file then holds the keys unencrypted.")
+    int unlock(@Mixin KeyOption key) throws IOException {
+        var _ =
+                key.open(currentPassphrase -> {
+                    if (currentPassphrase == null) {
+                        throw new OperatorException(
+                                "specify the passphrase file with --current FILE");
+                    }
+                    KeyFile.unlock(key.file, currentPassphrase);
+                    return currentPassphrase;
+                });
+        System.out.println("unlocked " + key.file);
+        return 0;
+    }
+
+    @Command(
+            name = "escrow",
+            description =
+                    "Split all keys into shares for separate custodians. Any --threshold shares"
+                        + " recover the keys; fewer reveal nothing.")
+    int escrow(
+            @Mixin KeyOption key,
+            @Option(
+                            names = "--shares",
+                            defaultValue = "5",
+                            description = "Number of shares (default: 5).")
+                    int shares,
+            @Option(
+                            names = "--threshold",
+                            defaultValue = "3",
+                            description = "Number of shares needed for recovery (default: 3).")
+                    int threshold,
+            @Option(
+                            names = "--to",
+                            paramLabel = "DIR",
+                            required = true,
+                            description =
+                                    "Output directory. Each share is written to its own file.")
+                    Path directory)
+            throws IOException {
+        List<Path> written =
+                key.open(currentPassphrase -> {
+                    List<String> lines =
+                            KeyShares.split(
+                                    KeyFile.read(key.file, currentPassphrase), shares, threshold);
+                    DurableFiles.createDirectories(directory);
+                    List<Path> files = new ArrayList<>();
+                    for (String line : lines) {
+                        Path file = directory.resolve("share-" + (files.size() + 1));
+                        KeyFile.writeSecret(file, line);
+                        files.add(file);
+                    }
+                    return files;
+                });
+        written.forEach(System.out::println);
+        System.out.println(
+                "any %d of these shares recover the current keys; create new shares after `keys create` and"
+                                .formatted(threshold)
+                        + " `keys rotate`");
+        return 0;
+    }
+
+    @Command(name = "recover", description = "Recover a lost key file from escrow shares.")
+    int recover(
+            @Option(
+                            names = "--key-file",
+                            paramLabel = "FILE",
+                            required = true,
+                            description = "Key file to create.")
+                    Path file,
+            @Option(
+                            names = "--passphrase",
+                            paramLabel = "FILE",
+                            description =
+                                    "File that contains a passphrase with which to lock the new key"
+                                        + " file.")
+                    @Nullable Path passphrase,
+            @Parameters(paramLabel = "SHARE", arity = "1..*", description = "Share files.")
+                    List<Path> shares)
+            throws IOException {
+        KeyOption keyOption = new KeyOption();
+        keyOption.current = passphrase;
+        int count =
+                keyOption.open(newPassphrase -> {
+                    List<String> lines = new ArrayList<>();
+                    for (Path share : shares) {
+                        lines.add(Files.readString(share));
+                    }
+                    KeySet keys = KeyShares.join(lines);
+                    KeyFile.restore(file, keys, newPassphrase);
+                    return keys.summaries().size();
+                });
+        System.out.println("recovered " + file + " with " + count + " keys");
+        return 0;
+    }
+}

@@ -1,0 +1,214 @@
+package io.cyxcloud.cli.setup;
+
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.server.pki.CertificateAuthority;
+import io.cyxcloud.server.pki.IssuedCertificate;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Manages the cluster's certificate authority and certificates. */
+@Command(name = "pki", description = "Create a CA; issue, renew and revoke certificates.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class PkiCommand {
+    @Spec CommandSpec spec;
+
+    /** Options that select the certificate authority. */
+    static final class AuthorityOptions {
+        @Option(
+                names = "--dir",
+                paramLabel = "DIR",
+                defaultValue = "data/pki",
+                description = "CA directory (default: ${DEFAULT-VALUE}).")
+        Path dir;
+
+        CertificateAuthority open() throws IOException {
+            return CertificateAuthority.open(dir, Clock.systemUTC());
+        }
+    }
+
+    /** Options that select the subject of a certificate. */
+    static final class IdentityOptions {
+        @Option(
+                names = "--role",
+                required = true,
+                description = "Process role: ${COMPLETION-CANDIDATES}.")
+        PeerRole role;
+
+        @Option(
+                names = "--name",
+                required = true,
+                description = "Process name. For a node, this is its node id.")
+        String name;
+
+        PeerIdentity identity() {
+            return identityOf(role, name);
+        }
+    }
+
+    @Command(name = "init", description = "Create a certificate authority.")
+    int init(@Mixin AuthorityOptions authority) throws IOException {
+        CertificateAuthority.create(authority.dir, Clock.systemUTC());
+        out().println(
+                        "created a CA in "
+                                + authority.dir
+                                + "; store "
+                                + authority.dir.resolve("ca.key")
+                                + " safely");
+        return 0;
+    }
+
+    @Command(name = "issue", description = "Issue a certificate to a process of the cluster.")
+    int issue(
+            @Mixin AuthorityOptions authority,
+            @Mixin IdentityOptions holder,
+            @Option(
+                            names = "--host",
+                            paramLabel = "HOST",
+                            description = "DNS name or IP address of the process. May be repeated.")
+                    @Nullable List<String> hosts)
+            throws IOException {
+        List<String> hostNames = hosts == null ? new ArrayList<>() : hosts;
+        TlsFiles files = authority.open().issue(holder.identity(), hostNames);
+        out().println("issued " + files.certificate() + " and " + files.key());
+        return 0;
+    }
+
+    @Command(
+            name = "renew",
+            description =
+                    "Reissue certificates with new keys into the same files. Running processes"
+                        + " reload them automatically.")
+    int renew(
+            @Mixin AuthorityOptions authority,
+            @Option(
+                            names = "--role",
+                            description =
+                                    "Process role: ${COMPLETION-CANDIDATES}. Requires --name.")
+                    @Nullable PeerRole role,
+            @Option(names = "--name", description = "Process name. Requires --role.")
+                    @Nullable String name,
+            @Option(
+                            names = "--within-days",
+                            paramLabel = "N",
+                            defaultValue = "30",
+                            description =
+                                    "Without --name, renew all certificates that expire within this"
+                                        + " many days (default: ${DEFAULT-VALUE}).")
+                    int withinDays)
+            throws IOException {
+        CertificateAuthority opened = authority.open();
+        List<PeerIdentity> holders;
+        if (role != null && name != null) {
+            holders = List.of(identityOf(role, name));
+        } else if (role == null && name == null) {
+            holders = expiring(opened, Duration.ofDays(withinDays));
+        } else {
+            throw new OperatorException("--role and --name must be used together");
+        }
+        for (PeerIdentity holder : holders) {
+            out().println("renewed " + opened.renew(holder).certificate());
+        }
+        if (holders.isEmpty()) {
+            out().println("no certificate expires within " + withinDays + " days");
+        }
+        return 0;
+    }
+
+    private static List<PeerIdentity> expiring(CertificateAuthority authority, Duration within)
+            throws IOException {
+        Map<PeerIdentity, IssuedCertificate> newest = new LinkedHashMap<>();
+        authority.issued().forEach(each -> newest.put(each.subject(), each));
+        Instant limit = Instant.now().plus(within);
+        return newest.values().stream()
+                .filter(each -> !each.revoked() && each.notAfter().isBefore(limit))
+                .map(IssuedCertificate::subject)
+                .toList();
+    }
+
+    @Command(
+            name = "revoke",
+            description =
+                    "Revoke all certificates of a process. Every machine that has the new ca.crl"
+                        + " next to ca.crt rejects new connections from the process and closes"
+                        + " existing ones.")
+    int revoke(@Mixin AuthorityOptions authority, @Mixin IdentityOptions holder)
+            throws IOException {
+        int count = authority.open().revoke(holder.identity());
+        out().println(
+                        "revoked %d of %s; copy %s to every machine, next to ca.crt"
+                                .formatted(
+                                        count, holder.identity(), authority.dir.resolve("ca.crl")));
+        return 0;
+    }
+
+    @Command(
+            name = "list",
+            description = "List issued certificates: state, expiry, serial number and subject.")
+    int list(
+            @Mixin AuthorityOptions authority,
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
+            throws IOException {
+        Instant now = Instant.now();
+        List<CertificateRow> rows =
+                authority.open().issued().stream().map(one -> CertificateRow.of(one, now)).toList();
+        if (json) {
+            out().print(EventJson.lines(rows));
+        } else {
+            rows.forEach(row -> out().println(row.text()));
+        }
+        out().flush();
+        return 0;
+    }
+
+    /** One line of {@code pki list}. */
+    private record CertificateRow(String state, Instant notAfter, String serial, String holder) {
+        static CertificateRow of(IssuedCertificate issued, Instant now) {
+            String state =
+                    issued.revoked()
+                            ? "revoked"
+                            : issued.notAfter().isBefore(now) ? "expired" : "valid";
+            return new CertificateRow(
+                    state,
+                    issued.notAfter(),
+                    issued.serial().toString(16),
+                    issued.subject().toString());
+        }
+
+        String text() {
+            return "%-8s %s  %s  %s".formatted(state, notAfter, serial, holder);
+        }
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+
+    private static PeerIdentity identityOf(PeerRole role, String name) {
+        try {
+            return new PeerIdentity(role, name);
+        } catch (IllegalArgumentException e) {
+            throw new OperatorException(String.valueOf(e.getMessage()), e);
+        }
+    }
+}

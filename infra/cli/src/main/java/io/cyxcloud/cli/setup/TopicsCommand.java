@@ -1,0 +1,95 @@
+package io.cyxcloud.cli.setup;
+
+import io.cyxcloud.cli.options.ConfigOptions;
+import io.cyxcloud.events.codec.RegistryUnavailableException;
+import io.cyxcloud.events.codec.SchemaBundle;
+import io.cyxcloud.events.log.LoggedSchemas;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.json.EventJson;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.util.List;
+import java.util.Map;
+
+/** Creates and lists the event log's topics on the brokers. */
+@Command(name = "topics", description = "Create or list the topics of the event log.")
+public final class TopicsCommand {
+    @Command(
+            name = "create",
+            description =
+                    "Create missing topics, and publish this version's schemas for running"
+                        + " processes of earlier versions.")
+    int create(@Mixin ConfigOptions config) throws InterruptedException {
+        CyxConfig.Kafka kafka = config.loader().load().kafka();
+        try (BrokerLink broker = new BrokerLink(kafka)) {
+            broker.awaitBroker();
+            List<String> created = broker.createTopics();
+            created.forEach(name -> System.out.println("created " + name));
+            if (created.isEmpty()) {
+                System.out.println("all topics exist");
+            }
+        }
+        publishSchemas(kafka);
+        return 0;
+    }
+
+    private static void publishSchemas(CyxConfig.Kafka kafka) {
+        try {
+            int publishedCount =
+                    new LoggedSchemas(BrokerLink.access(kafka)).publish(SchemaBundle.events());
+            System.out.println("the log has all schemas, " + publishedCount + " of them new");
+        } catch (RegistryUnavailableException e) {
+            throw new OperatorException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "List the required topics and whether each exists on the brokers.")
+    int list(
+            @Mixin ConfigOptions config,
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
+            throws InterruptedException {
+        try (BrokerLink broker = new BrokerLink(config.loader().load().kafka())) {
+            Map<Topic<?>, Integer> counts = broker.partitionCounts();
+            List<TopicRow> rows =
+                    Topics.ALL.stream()
+                            .map(topic ->
+                                    new TopicRow(
+                                            topic.name(),
+                                            counts.getOrDefault(topic, 0),
+                                            topic.description()))
+                            .toList();
+            if (json) {
+                System.out.print(EventJson.lines(rows));
+            } else {
+                rows.forEach(row -> System.out.println(row.text()));
+            }
+        }
+        return 0;
+    }
+
+    /**
+     * One line of {@code topics list}.
+     *
+     * @param partitionCount 0 if the topic is missing
+     */
+    private record TopicRow(String name, int partitionCount, String about) {
+        String text() {
+            String partitions =
+                    switch (partitionCount) {
+                        case 0 -> "missing";
+                        case 1 -> "1 partition";
+                        default -> partitionCount + " partitions";
+                    };
+            return "%-22s %-13s %s".formatted(name, partitions, about);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.cyxcloud.cli.status;
+
+import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.placement.client.ClusterView;
+import io.cyxcloud.placement.selection.core.FaultTolerance;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.config.sections.RegionSection;
+import io.cyxcloud.server.json.EventJson;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+
+/** Shows the failures that each storage class tolerates with the current cluster map. */
+@Command(name = "classes", description = "Show the fault tolerance of each storage class.")
+public final class ClassesCommand implements Callable<Integer> {
+    @Option(names = "--json", description = "Print one JSON object per line.")
+    private boolean json;
+
+    @Mixin private BrokerOptions broker = new BrokerOptions();
+
+    /** A storage class and its fault tolerance. */
+    record ClassRow(String name, String scheme, FaultTolerance survives) {
+        static List<ClassRow> of(ClusterMap map, List<StorageClass> classes) {
+            return classes.stream()
+                    .map(rules ->
+                            new ClassRow(
+                                    rules.label(),
+                                    rules.scheme().family().label(),
+                                    FaultTolerance.of(map, rules)))
+                    .toList();
+        }
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        CyxConfig config = broker.awaitCluster("classes");
+        List<StorageClass> classes = RegionSection.classes(config.cluster());
+        try (ClusterView view = new ClusterView(BrokerLink.access(config.kafka()))) {
+            System.out.print(
+                    json
+                            ? EventJson.lines(ClassRow.of(view.map(), classes))
+                            : table(view.map(), classes));
+        }
+        return 0;
+    }
+
+    /** Formats a table with one row per storage class. */
+    static String table(ClusterMap map, List<StorageClass> classes) {
+        int width = classes.stream().mapToInt(rules -> rules.label().length()).max().orElse(0) + 2;
+        StringBuilder out = new StringBuilder();
+        out.append(padded("class", width))
+                .append(
+                        "scheme       any nodes  any racks  any datacenters  most in a"
+                                + " datacenter\n");
+        for (StorageClass rules : classes) {
+            FaultTolerance survival = FaultTolerance.of(map, rules);
+            String scheme = rules.scheme().family().label();
+            out.append(padded(rules.label(), width))
+                    .append(
+                            survival.rejectionReason().isEmpty()
+                                    ? String.format(
+                                            Locale.ROOT,
+                                            "%-12s %-10d %-10d %-16d %d of %d%n",
+                                            scheme,
+                                            survival.nodes(),
+                                            survival.racks(),
+                                            survival.datacenters(),
+                                            survival.datacenterShardsMax(),
+                                            rules.scheme().totalShards())
+                                    : String.format(
+                                            Locale.ROOT,
+                                            "%-12s refused: %s%n",
+                                            scheme,
+                                            survival.rejectionReason()));
+        }
+        return out.toString();
+    }
+
+    private static String padded(String text, int width) {
+        return text + " ".repeat(width - text.length());
+    }
+}

@@ -1,0 +1,204 @@
+package io.cyxcloud.cli.status;
+
+import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.server.status.core.ClusterStatus;
+import io.cyxcloud.server.status.core.HealthVerdict;
+import io.cyxcloud.server.status.core.NodeStatus;
+import io.cyxcloud.server.status.core.RedundancySummary;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Formats a cluster's status as one screen of text. Pure. */
+final class StatusReport {
+    private static final int BAR_WIDTH = 30;
+    private static final int NODES_SHOWN_MAX = 10;
+    private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
+
+    private StatusReport() {}
+
+    static String text(ClusterStatus status) {
+        StringBuilder out = new StringBuilder(text(status.verdict()));
+        nodes(out, status.nodes());
+        RedundancySummary redundancy = status.redundancy();
+        if (redundancy != null) {
+            redundancy(out, redundancy);
+        }
+        capacity(out, status);
+        if (status.stored() != null) {
+            line(
+                    out,
+                    "stored",
+                    String.format(
+                            Locale.ROOT,
+                            "%,d objects, %3$s; buckets: %2$,d",
+                            status.stored().objectCount(),
+                            status.stored().bucketCount(),
+                            size(status.stored().sizeBytes())));
+        }
+        line(
+                out,
+                "repair",
+                String.format(
+                        Locale.ROOT,
+                        "%,d chunks in flight; in the last minute %,d shards rebuilt, %,d attempts"
+                            + " failed",
+                        status.repairs().size(),
+                        status.rebuiltInMinute(),
+                        status.failedInMinute()));
+        line(
+                out,
+                "rates",
+                String.format(
+                        Locale.ROOT,
+                        "%.1f object commands/s, %.1f shard events/s, over ten seconds",
+                        status.rates().objectCommands(),
+                        status.rates().shardEvents()));
+        return out.toString();
+    }
+
+    static String text(HealthVerdict verdict) {
+        return verdict.state()
+                + (verdict.reasons().isEmpty() ? "" : ": " + String.join("; ", verdict.reasons()))
+                + "\n";
+    }
+
+    private static void nodes(StringBuilder out, List<NodeStatus> nodes) {
+        Map<NodeHealth, Long> states = new TreeMap<>();
+        Map<String, int[]> datacenters = new LinkedHashMap<>();
+        for (NodeStatus node : nodes) {
+            NodeHealth health = node.info().health();
+            states.merge(health, 1L, Long::sum);
+            int[] counts =
+                    datacenters.computeIfAbsent(
+                            node.info().location().datacenter(), _ -> new int[2]);
+            counts[0] += health.isResponsive() ? 1 : 0;
+            counts[1]++;
+        }
+        line(
+                out,
+                "nodes",
+                String.format(
+                        Locale.ROOT,
+                        "%d: %s; responding: %s",
+                        nodes.size(),
+                        states.entrySet().stream()
+                                .map(state -> state.getValue() + " " + lower(state.getKey()))
+                                .collect(Collectors.joining(", ")),
+                        datacenters.entrySet().stream()
+                                .map(p ->
+                                        p.getKey() + " " + p.getValue()[0] + "/" + p.getValue()[1])
+                                .collect(Collectors.joining(", "))));
+        List<NodeStatus> unhealthy =
+                nodes.stream().filter(node -> node.info().health() != NodeHealth.HEALTHY).toList();
+        unhealthy.stream()
+                .limit(NODES_SHOWN_MAX)
+                .forEach(node ->
+                        line(
+                                out,
+                                "",
+                                String.format(
+                                        Locale.ROOT,
+                                        "%s %s %s%s",
+                                        node.info().id(),
+                                        lower(node.info().health()),
+                                        node.info().location(),
+                                        node.problem().isEmpty() ? "" : ": " + node.problem())));
+        if (unhealthy.size() > NODES_SHOWN_MAX) {
+            line(
+                    out,
+                    "",
+                    "and "
+                            + (unhealthy.size() - NODES_SHOWN_MAX)
+                            + " more that are not healthy; status --json lists all nodes");
+        }
+    }
+
+    private static void redundancy(StringBuilder out, RedundancySummary redundancy) {
+        line(
+                out,
+                "redundancy",
+                String.format(
+                        Locale.ROOT,
+                        "%,d chunks, %s, counted %.0f s ago",
+                        redundancy.chunkCount(),
+                        size(redundancy.dataBytes()),
+                        redundancy.ageMs() / 1_000.0));
+        for (RedundancySummary.ClassLevels one : redundancy.classes()) {
+            long chunkCountMax =
+                    one.levels().stream().mapToLong(ChunkCount::chunkCount).max().orElse(1);
+            for (ChunkCount level : one.levels()) {
+                int width = (int) Math.max(1, BAR_WIDTH * level.chunkCount() / chunkCountMax);
+                line(
+                        out,
+                        "",
+                        String.format(
+                                Locale.ROOT,
+                                "%-9s %2d of %2d %,12d  %-" + BAR_WIDTH + "s  %s",
+                                one.storageClass(),
+                                level.availableCount(),
+                                level.shardCount(),
+                                level.chunkCount(),
+                                "#".repeat(width),
+                                describe(level)));
+            }
+        }
+    }
+
+    private static String describe(ChunkCount level) {
+        if (level.settling()) {
+            return "writes in flight";
+        }
+        return level.lossesSurvived() < 0
+                ? "cannot be read"
+                : "survive any " + level.lossesSurvived() + " more losses";
+    }
+
+    private static void capacity(StringBuilder out, ClusterStatus status) {
+        String fullest =
+                status.nodes().stream()
+                        .max(Comparator.comparingDouble(NodeStatus::usedFraction))
+                        .map(node ->
+                                String.format(
+                                        Locale.ROOT,
+                                        "; the fullest node is %s with %.1f %%",
+                                        node.info().id(),
+                                        100 * node.usedFraction()))
+                        .orElse("");
+        line(
+                out,
+                "capacity",
+                String.format(
+                        Locale.ROOT,
+                        "%s of %s (%.1f %%)%s",
+                        size(status.usedBytes()),
+                        size(status.capacityBytes()),
+                        100.0 * status.usedBytes() / Math.max(1, status.capacityBytes()),
+                        fullest));
+    }
+
+    private static String lower(NodeHealth health) {
+        return health.name().toLowerCase(Locale.ROOT);
+    }
+
+    static String size(long bytes) {
+        double value = bytes;
+        int unit = 0;
+        while (value >= 1_024 && unit < UNITS.length - 1) {
+            value /= 1_024;
+            unit++;
+        }
+        return unit == 0 ? bytes + " B" : String.format(Locale.ROOT, "%.1f %s", value, UNITS[unit]);
+    }
+
+    private static void line(StringBuilder out, String label, String text) {
+        out.append((String.format(Locale.ROOT, "%-12s", label) + text).stripTrailing())
+                .append('\n');
+    }
+}

@@ -1,0 +1,5 @@
+/** Commands that report cluster status and storage classes. */
+@NullMarked
+package io.cyxcloud.cli.status;
+
+import org.jspecify.annotations.NullMarked;

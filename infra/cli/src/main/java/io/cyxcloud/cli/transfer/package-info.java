@@ -1,0 +1,5 @@
+/** Commands that list, copy, mirror and remove objects. */
+@NullMarked
+package io.cyxcloud.cli.transfer;
+
+import org.jspecify.annotations.NullMarked;

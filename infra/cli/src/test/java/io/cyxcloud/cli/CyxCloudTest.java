@@ -1,0 +1,103 @@
+package io.cyxcloud.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import picocli.CommandLine;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+
+class CyxCloudTest {
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    @Test
+    void helpListsEveryCommandWithOneLine() {
+        assertThat(run("--help")).isZero();
+        CyxCloud.commandLine()
+                .getSubcommands()
+                .forEach((name, command) ->
+                        assertThat(out.toString())
+                                .containsPattern("(?m)^  " + name + " +[A-Z].{10,}\\.$"));
+    }
+
+    @Test
+    void commandLoadedAloneHasSameUsage() {
+        CyxCloud.commandLine()
+                .getSubcommands()
+                .forEach((name, command) ->
+                        assertThat(CyxCloud.commandLineFor(name, "--help").getSubcommands())
+                                .extractingByKey(name)
+                                .extracting(CommandLine::getUsageMessage)
+                                .isEqualTo(command.getUsageMessage()));
+        assertThat(CyxCloud.commandLineFor("status").getSubcommands()).hasSize(1);
+    }
+
+    @Test
+    void typoPrintsTwoLinesAndExitsWith2() {
+        assertThat(run("evnts")).isEqualTo(2);
+        assertThat(err.toString()).contains("evnts").contains("events");
+        assertThat(err.toString().lines().count()).isLessThanOrEqualTo(2);
+        assertThat(run("events", "--form", "now")).isEqualTo(2);
+    }
+
+    @Test
+    void failurePrintsOneLineAndExitsWith1(@TempDir Path directory) {
+        assertThat(run("config", "check", directory.resolve("none").toString())).isEqualTo(1);
+        assertThat(err.toString())
+                .startsWith("cyxcloud: ")
+                .contains("none cannot be read: no such file");
+        assertThat(err.toString().lines()).hasSize(1);
+    }
+
+    @Test
+    void reportsUnreachableEndpointImmediately() {
+        assertThat(run("ls", "--endpoint", "http://127.0.0.1:1")).isEqualTo(1);
+        assertThat(err.toString()).contains("connection refused by http://127.0.0.1:1");
+    }
+
+    @Test
+    void verbosePrintsStackTrace(@TempDir Path directory) {
+        run("config", "check", "--verbose", directory.resolve("none").toString());
+        assertThat(err.toString()).contains("\tat io.cyxcloud");
+    }
+
+    @Test
+    void unknownTopicErrorListsKnownTopics() {
+        assertThat(run("events", "--topic", "objects", "--bootstrap", "127.0.0.1:1")).isEqualTo(1);
+        assertThat(err.toString())
+                .contains("unknown topic objects; available topics:")
+                .contains("object-events");
+    }
+
+    @Test
+    void reportsLocationWithoutExport(@TempDir Path directory) {
+        assertThat(run("log", "verify", "--from", directory.toString())).isEqualTo(1);
+        assertThat(err.toString()).contains("there is no export in " + directory);
+        assertThat(run("log", "verify", "--from", "s3:///x")).isEqualTo(1);
+        assertThat(err.toString()).contains("'s3:///x' has no bucket name");
+    }
+
+    @Test
+    void listsCertificatesAsTextAndJson(@TempDir Path directory) {
+        String pki = directory.resolve("pki").toString();
+        assertThat(run("pki", "init", "--dir", pki)).isZero();
+        assertThat(run("pki", "issue", "--dir", pki, "--role", "node", "--name", "n1")).isZero();
+        assertThat(run("pki", "list", "--dir", pki)).isZero();
+        assertThat(out.toString()).containsPattern("valid +20.* cyx://node/n1");
+        assertThat(run("pki", "list", "--json", "--dir", pki)).isZero();
+        assertThat(out.toString())
+                .containsPattern("\\{\"state\":\"valid\",.*\"holder\":\"cyx://node/n1\"}");
+    }
+
+    private int run(String... arguments) {
+        CommandLine line = CyxCloud.commandLine();
+        line.setOut(new PrintWriter(out, true));
+        line.setErr(new PrintWriter(err, true));
+        return line.execute(arguments);
+    }
+}

@@ -1,0 +1,89 @@
+package io.cyxcloud.cli.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.server.pki.RootCredentials;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import picocli.CommandLine;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+
+class InitCommandTest {
+    @TempDir private Path directory;
+    private final StringWriter printed = new StringWriter();
+
+    private int run(String... processes) {
+        CommandLine line = CyxCloud.commandLine();
+        line.setOut(new PrintWriter(printed, true));
+        line.setErr(new PrintWriter(printed, true));
+        String[] arguments = new String[3 + processes.length];
+        arguments[0] = "init";
+        arguments[1] = "--dir";
+        arguments[2] = directory.resolve("secrets").toString();
+        System.arraycopy(processes, 0, arguments, 3, processes.length);
+        return line.execute(arguments);
+    }
+
+    private Map<String, String> files() throws IOException {
+        Map<String, String> files = new TreeMap<>();
+        Path secrets = directory.resolve("secrets");
+        try (var paths = Files.walk(secrets)) {
+            for (Path path : paths.filter(Files::isRegularFile).toList()) {
+                files.put(secrets.relativize(path).toString(), Files.readString(path));
+            }
+        }
+        return files;
+    }
+
+    @Test
+    void generatesSecretsAndKeepsThemOnRerun() throws IOException {
+        assertThat(run("node:node-1", "gateway:gateway-1")).as(printed.toString()).isZero();
+        var first = files();
+        assertThat(first.keySet())
+                .contains(
+                        "credentials",
+                        "keys/master.key",
+                        "pki/ca.crt",
+                        "pki/ca.key",
+                        "pki/node-node-1.crt",
+                        "pki/node-node-1.key",
+                        "pki/gateway-gateway-1.key");
+        RootCredentials.read(directory.resolve("secrets/credentials"));
+        FileKeyProvider.open(directory.resolve("secrets/keys/master.key"));
+
+        assertThat(run("node:node-1", "node:node-2")).as(printed.toString()).isZero();
+        assertThat(files()).containsKey("pki/node-node-2.crt");
+        assertThat(files().get("pki/node-node-1.key")).isEqualTo(first.get("pki/node-node-1.key"));
+        assertThat(files().get("keys/master.key")).isEqualTo(first.get("keys/master.key"));
+        assertThat(files().get("credentials")).isEqualTo(first.get("credentials"));
+    }
+
+    @Test
+    void printsFilePathsAsJson() {
+        assertThat(run("--json", "node:node-1", "gateway:gateway-1")).isZero();
+        assertThat(printed.toString().lines())
+                .hasSize(2)
+                .first()
+                .asString()
+                .startsWith("{\"role\":\"node\",\"name\":\"node-1\",\"certificate\":\"");
+    }
+
+    @Test
+    void rejectsInvalidProcessIdentity() {
+        assertThat(run("janitor:node-1")).isEqualTo(2);
+        assertThat(printed.toString()).contains("'janitor' is not a role");
+        assertThat(run("node-1")).isEqualTo(2);
+        assertThat(printed.toString()).contains("expected ROLE:NAME");
+    }
+}

@@ -1,0 +1,326 @@
+package io.cyxcloud.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.cyxcloud.cli.CyxCloud;
+
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.awaitility.Awaitility;
+
+import picocli.CommandLine;
+
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.async.AsyncRequestBody;
+import software.amazon.awssdk.core.async.AsyncResponseTransformer;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.iam.IamClient;
+import software.amazon.awssdk.services.iam.model.AccessKey;
+import software.amazon.awssdk.services.iam.model.DeleteConflictException;
+import software.amazon.awssdk.services.s3.S3AsyncClient;
+import software.amazon.awssdk.services.s3.model.Bucket;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+
+/** Creates two users with the CLI and tests their access through a real gateway. */
+final class UserScenario {
+    /** A gateway applies a change within two seconds after the command returns. */
+    private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Gateways refresh bucket quotas every two seconds. */
+    private static final Duration QUOTA_PROPAGATION_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private static final String READS =
+            """
+            {"Statement": {"Effect": "Allow", "Action": "s3:GetObject",
+                           "Resource": "arn:aws:s3:::of-alice/*"}}
+            """;
+
+    private final Path data;
+    private final URI endpoint;
+
+    private record Run(int code, String out, String err) {}
+
+    private record User(String name, String accessKey, String secret, S3AsyncClient s3) {}
+
+    UserScenario(Path data, URI endpoint) {
+        this.data = data;
+        this.endpoint = endpoint;
+    }
+
+    void run(S3AsyncClient root, AwsCredentialsProvider rootKey) throws IOException {
+        User alice = user("alice");
+        User bob = user("bob");
+        try (S3AsyncClient aliceS3 = alice.s3();
+                S3AsyncClient bobS3 = bob.s3()) {
+            aliceS3.createBucket(b -> b.bucket("of-alice")).join();
+            aliceS3.putObject(
+                            b -> b.bucket("of-alice").key("k"), AsyncRequestBody.fromString("hers"))
+                    .join();
+            bobS3.createBucket(b -> b.bucket("of-bob")).join();
+            assertThat(buckets(aliceS3)).containsExactly("of-alice");
+            assertThat(buckets(bobS3)).containsExactly("of-bob");
+            assertThat(buckets(root)).doesNotContain("of-alice", "of-bob");
+            assertRejected("AccessDenied", () -> get(bobS3));
+            assertRejected(
+                    "BucketAlreadyExists",
+                    () -> bobS3.createBucket(b -> b.bucket("of-alice")).join());
+            assertThat(get(root)).isEqualTo("hers");
+
+            quotas(aliceS3);
+            policies(bobS3);
+            iam(rootKey);
+            ok("key", "disable", alice.accessKey());
+            Awaitility.await()
+                    .atMost(PROPAGATION_TIMEOUT)
+                    .untilAsserted(() -> assertRejected("InvalidAccessKeyId", () -> get(aliceS3)));
+            ok("key", "enable", alice.accessKey());
+            Awaitility.await()
+                    .atMost(PROPAGATION_TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> get(aliceS3) != null);
+            commands(alice);
+            Awaitility.await()
+                    .atMost(PROPAGATION_TIMEOUT)
+                    .untilAsserted(() -> assertRejected("InvalidAccessKeyId", () -> get(aliceS3)));
+            assertThat(get(root)).isEqualTo("hers");
+        }
+        assertSecretEncrypted(alice);
+        assertSecretEncrypted(bob);
+    }
+
+    /** Tests a user quota and then a bucket quota. */
+    private void quotas(S3AsyncClient aliceS3) {
+        assertThat(ok("quota", "alice", "--objects", "1").out()).contains("1 objects");
+        awaitQuotaExceeded(aliceS3);
+        ok("quota", "alice", "--objects", "0");
+        String[] bucketQuota = {"bucket", "quota", "of-alice", "--data", data.toString()};
+        assertThat(run(Stream.concat(Stream.of(bucketQuota), Stream.of("--size", "5"))).out())
+                .contains("up to 5 and any number of objects", "it has 4 bytes in 1 objects");
+        awaitQuotaExceeded(aliceS3);
+        run(Stream.concat(Stream.of(bucketQuota), Stream.of("--size", "0")));
+        Awaitility.await()
+                .atMost(QUOTA_PROPAGATION_TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> write(aliceS3) != null);
+    }
+
+    private static void awaitQuotaExceeded(S3AsyncClient aliceS3) {
+        Awaitility.await()
+                .atMost(QUOTA_PROPAGATION_TIMEOUT)
+                .untilAsserted(() -> assertRejected("QuotaExceeded", () -> write(aliceS3)));
+        assertThat(get(aliceS3)).isEqualTo("hers");
+    }
+
+    /** Overwrites the same four-byte object, so that usage never grows. */
+    private static PutObjectResponse write(S3AsyncClient aliceS3) {
+        return aliceS3.putObject(
+                        b -> b.bucket("of-alice").key("k"), AsyncRequestBody.fromString("hers"))
+                .join();
+    }
+
+    /**
+     * Checks that a user policy, and then a group policy, grants Bob access to Alice's bucket until
+     * it is removed.
+     */
+    private void policies(S3AsyncClient bobS3) throws IOException {
+        Path file = data.resolveSibling("policy.json");
+        Files.writeString(file, READS);
+        ok("policy", "set", "bob", "reads", file.toString());
+        Awaitility.await()
+                .atMost(PROPAGATION_TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> get(bobS3) != null);
+        assertThat(ok("policy", "list", "bob").out()).startsWith("reads {\"Statement\":");
+        assertFails("delete them first", "delete", "bob");
+        ok("policy", "delete", "bob", "reads");
+        awaitAccessDenied(bobS3);
+
+        ok("group", "create", "staff");
+        ok("policy", "set", "--group", "staff", "reads", file.toString());
+        ok("group", "add", "staff", "bob");
+        Awaitility.await()
+                .atMost(PROPAGATION_TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> get(bobS3) != null);
+        assertThat(ok("group", "list").out()).containsPattern("staff +1 +bob");
+        assertFails("has members", "group", "delete", "staff");
+        ok("group", "remove", "staff", "bob");
+        awaitAccessDenied(bobS3);
+        assertFails("has policies", "group", "delete", "staff");
+        ok("policy", "delete", "--group", "staff", "reads");
+        ok("group", "delete", "staff");
+        Files.writeString(file, "{\"Statement\": {\"Effect\": \"Allow\"}}");
+        assertFails("A statement needs either", "policy", "set", "bob", "reads", file.toString());
+    }
+
+    /**
+     * Uses the AWS IAM client to create a user, grant it access to Alice's bucket, and delete it.
+     */
+    private void iam(AwsCredentialsProvider rootKey) {
+        try (IamClient iam =
+                IamClient.builder()
+                        .endpointOverride(endpoint)
+                        .region(Region.AWS_GLOBAL)
+                        .credentialsProvider(rootKey)
+                        .build()) {
+            iam.createUser(b -> b.userName("dave"));
+            AccessKey key = iam.createAccessKey(b -> b.userName("dave")).accessKey();
+            String policy =
+                    iam.createPolicy(b -> b.policyName("reads").policyDocument(READS))
+                            .policy()
+                            .arn();
+            iam.attachUserPolicy(b -> b.userName("dave").policyArn(policy));
+            try (S3AsyncClient daveS3 = s3(key.accessKeyId(), key.secretAccessKey())) {
+                Awaitility.await()
+                        .atMost(PROPAGATION_TIMEOUT)
+                        .ignoreExceptions()
+                        .until(() -> get(daveS3) != null);
+            }
+            assertThat(iam.listUsers().users())
+                    .extracting(software.amazon.awssdk.services.iam.model.User::userName)
+                    .contains("alice", "bob", "dave");
+            assertThatThrownBy(() -> iam.deleteUser(b -> b.userName("dave")))
+                    .isInstanceOf(DeleteConflictException.class);
+            iam.detachUserPolicy(b -> b.userName("dave").policyArn(policy));
+            iam.deletePolicy(b -> b.policyArn(policy));
+            iam.deleteAccessKey(b -> b.userName("dave").accessKeyId(key.accessKeyId()));
+            iam.deleteUser(b -> b.userName("dave"));
+        }
+    }
+
+    private static void awaitAccessDenied(S3AsyncClient bobS3) {
+        Awaitility.await()
+                .atMost(PROPAGATION_TIMEOUT)
+                .untilAsserted(() -> assertRejected("AccessDenied", () -> get(bobS3)));
+    }
+
+    /** Checks the output of the user commands and deletes a user. */
+    private void commands(User alice) throws IOException {
+        assertThat(ok("list").out()).contains("alice").contains("bob");
+        JsonNode key = JSON.readTree(ok("key", "list", "alice", "--json").out());
+        assertThat(key.get("accessKey").asText()).isEqualTo(alice.accessKey());
+        assertThat(key.get("status").asText()).isEqualTo("ACTIVE");
+        assertFails("user alice already exists", "create", "alice");
+        assertFails("delete them first", "delete", "alice");
+        ok("key", "create", "alice");
+        assertFails("which is the limit", "key", "create", "alice");
+        assertFails("cyxcloud user list", "key", "create", "carol");
+        for (String line : ok("key", "list", "alice", "--json").out().lines().toList()) {
+            ok("key", "delete", JSON.readTree(line).get("accessKey").asText());
+        }
+        ok("delete", "alice");
+        assertFails("there is no user alice", "key", "list", "alice");
+    }
+
+    private User user(String name) throws IOException {
+        ok("create", name, "--display-name", name + " of the test");
+        JsonNode pair = JSON.readTree(ok("key", "create", name, "--json").out());
+        String accessKey = pair.get("accessKey").asText();
+        String secret = pair.get("secret").asText();
+        S3AsyncClient s3 = s3(accessKey, secret);
+        Awaitility.await()
+                .atMost(PROPAGATION_TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> buckets(s3).isEmpty());
+        return new User(name, accessKey, secret, s3);
+    }
+
+    private S3AsyncClient s3(String accessKey, String secret) {
+        return S3AsyncClient.builder()
+                .httpClientBuilder(TestCluster.httpClient())
+                .endpointOverride(endpoint)
+                .region(Region.US_EAST_1)
+                .credentialsProvider(
+                        StaticCredentialsProvider.create(
+                                AwsBasicCredentials.create(accessKey, secret)))
+                .forcePathStyle(true)
+                .build();
+    }
+
+    private Run ok(String... arguments) {
+        Run run = run(arguments);
+        assertThat(run.code()).as("%s: %s", List.of(arguments), run.err()).isZero();
+        return run;
+    }
+
+    private void assertFails(String message, String... arguments) {
+        Run run = run(arguments);
+        assertThat(run.code()).isEqualTo(1);
+        assertThat(run.err()).startsWith("cyxcloud: ").contains(message).hasLineCount(1);
+    }
+
+    private Run run(String... arguments) {
+        return run(
+                Stream.of(
+                                Stream.of("user"),
+                                Stream.of(arguments),
+                                Stream.of("--data", data.toString()))
+                        .flatMap(part -> part));
+    }
+
+    private static Run run(Stream<String> arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        CommandLine line = CyxCloud.commandLine();
+        line.setOut(new PrintWriter(out, true));
+        line.setErr(new PrintWriter(err, true));
+        int code = line.execute(arguments.toArray(String[]::new));
+        return new Run(code, out.toString(), err.toString());
+    }
+
+    private static List<String> buckets(S3AsyncClient s3) {
+        return s3.listBuckets().join().buckets().stream().map(Bucket::name).toList();
+    }
+
+    private static String get(S3AsyncClient s3) {
+        return s3.getObject(b -> b.bucket("of-alice").key("k"), AsyncResponseTransformer.toBytes())
+                .join()
+                .asUtf8String();
+    }
+
+    private static void assertRejected(String code, ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .isInstanceOf(CompletionException.class)
+                .cause()
+                .isInstanceOfSatisfying(
+                        S3Exception.class,
+                        e -> assertThat(e.awsErrorDetails().errorCode()).isEqualTo(code));
+    }
+
+    /**
+     * Checks that the secret appears in plaintext in neither the identity topics nor the identity
+     * state store.
+     */
+    private void assertSecretEncrypted(User user) throws IOException {
+        StringBuilder stored = new StringBuilder();
+        try (Stream<Path> files = Files.walk(data)) {
+            for (Path file :
+                    files.filter(f -> f.toString().contains("identity"))
+                            .filter(Files::isRegularFile)
+                            .toList()) {
+                stored.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+            }
+        }
+        assertThat(stored).contains(user.accessKey()).doesNotContain(user.secret());
+    }
+}

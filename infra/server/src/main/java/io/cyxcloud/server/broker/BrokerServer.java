@@ -1,0 +1,233 @@
+package io.cyxcloud.server.broker;
+
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.process.DirectoryTree;
+
+import kafka.server.KafkaConfig;
+import kafka.server.KafkaRaftServer;
+
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.metadata.storage.Formatter;
+import org.apache.kafka.server.common.MetadataVersion;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Stream;
+
+/**
+ * A Kafka broker and its KRaft controller, embedded in this process. A new data directory is
+ * formatted on first start, which also fixes the cluster id. One instance per process.
+ */
+public final class BrokerServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerServer.class);
+
+    /** The replication factor, if there are enough brokers. */
+    private static final int REPLICAS_MAX = 3;
+
+    /**
+     * How long a transaction's completion waits for an unresponsive broker before trying the new
+     * leader. The stream thread blocks meanwhile, and during a rebalance all others wait for it.
+     */
+    private static final String PEER_TIMEOUT_MS = "5000";
+
+    private static final String CONTROLLER_LISTENER = "CONTROLLER";
+    private static final String FORMATTED = "meta.properties";
+    private static final String FORMAT_STAGING = "format.part";
+    private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
+
+    private final KafkaRaftServer server;
+    private final BrokerReserve reserve;
+
+    private BrokerServer(KafkaRaftServer server, BrokerReserve reserve) {
+        this.server = server;
+        this.reserve = reserve;
+    }
+
+    /** Starts the broker and returns once it accepts clients. */
+    public static BrokerServer start(CyxConfig.Broker config) {
+        Path directory = config.dataDir().toAbsolutePath();
+        BrokerReserve reserve;
+        try {
+            DurableFiles.createDirectories(directory);
+            reserve = new BrokerReserve(directory);
+            reserve.awaitSpace();
+            DirectoryTree.delete(directory.resolve(FORMAT_STAGING));
+            if (!Files.exists(directory.resolve(FORMATTED))) {
+                format(config, directory);
+            } else if (!Files.exists(directory.resolve(CLEAN_SHUTDOWN))) {
+                // A broker that was killed between a write and its sync left that batch in the page
+                // cache. Recovery would serve it, and acknowledge its retry, without a sync.
+                DurableFiles.syncTree(directory);
+            }
+        } catch (IOException e) {
+            throw new OperatorException(
+                    "cannot write to the broker directory " + directory + ": " + e, e);
+        }
+        RequestHistograms.register();
+        KafkaRaftServer server =
+                new KafkaRaftServer(
+                        KafkaConfig.fromProps(properties(config, directory), false), Time.SYSTEM);
+        server.startup();
+        LOG.info("broker listens on {}:{}", config.host(), config.port());
+        reserve.start();
+        return new BrokerServer(server, reserve);
+    }
+
+    /** Generates the id for a new Kafka cluster. */
+    public static String newClusterId() {
+        return Uuid.randomUuid().toString();
+    }
+
+    /** Waits until the broker has stopped. */
+    public void awaitShutdown() {
+        server.awaitShutdown();
+    }
+
+    /** Shuts down gracefully, flushing the logs and marking them clean. */
+    @Override
+    public void close() {
+        reserve.close();
+        server.shutdown();
+        server.awaitShutdown();
+    }
+
+    /**
+     * Formats the directory atomically. Kafka's formatter syncs {@code meta.properties} but not the
+     * bootstrap metadata, so it writes to a staging directory, and that file is moved last.
+     */
+    public static void format(CyxConfig.Broker config, Path directory) throws IOException {
+        if (config.voters().size() > 1 && config.clusterId().isEmpty()) {
+            throw new OperatorException(
+                    "broker.clusterId must be set to the same value on all brokers");
+        }
+        Path staging = directory.resolve(FORMAT_STAGING);
+        Formatter formatter =
+                new Formatter()
+                        .setClusterId(
+                                config.clusterId().isEmpty() ? newClusterId() : config.clusterId())
+                        .setNodeId(config.id())
+                        .addDirectory(staging.toString())
+                        .setMetadataLogDirectory(staging.toString())
+                        .setControllerListenerName(CONTROLLER_LISTENER)
+                        .setReleaseVersion(MetadataVersion.LATEST_PRODUCTION)
+                        .setIgnoreFormatted(true)
+                        .setPrintStream(new PrintStream(PrintStream.nullOutputStream()));
+        try {
+            formatter.run();
+        } catch (IOException | RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IOException(e);
+        }
+        try (Stream<Path> files = Files.list(staging)) {
+            for (Path file : files.filter(one -> !one.endsWith(FORMATTED)).toList()) {
+                DurableFiles.move(file, directory.resolve(file.getFileName()));
+            }
+        }
+        DurableFiles.move(staging.resolve(FORMATTED), directory.resolve(FORMATTED));
+        Files.delete(staging);
+        LOG.info("formatted {} as cluster {}", directory, formatter.clusterId());
+    }
+
+    private static Properties properties(CyxConfig.Broker config, Path directory) {
+        String controller = config.host() + ":" + config.controllerPort();
+        int brokers = Math.max(1, config.voters().size());
+        String replicas = String.valueOf(Math.min(brokers, REPLICAS_MAX));
+        String replicasInSyncMin = String.valueOf(Math.min(brokers, REPLICAS_MAX) / 2 + 1);
+        Properties properties = new Properties();
+        properties.putAll(
+                Map.ofEntries(
+                        Map.entry("process.roles", "broker,controller"),
+                        Map.entry("node.id", String.valueOf(config.id())),
+                        Map.entry(
+                                "controller.quorum.voters",
+                                brokers > 1
+                                        ? String.join(",", config.voters())
+                                        : config.id() + "@" + controller),
+                        Map.entry("controller.listener.names", CONTROLLER_LISTENER),
+                        Map.entry(
+                                "listeners",
+                                "CLIENT://%s:%d,%s://%s"
+                                        .formatted(
+                                                config.host(),
+                                                config.port(),
+                                                CONTROLLER_LISTENER,
+                                                controller)),
+                        Map.entry(
+                                "listener.security.protocol.map",
+                                "CLIENT:PLAINTEXT," + CONTROLLER_LISTENER + ":PLAINTEXT"),
+                        Map.entry("inter.broker.listener.name", "CLIENT"),
+                        Map.entry("log.dirs", directory.toString()),
+                        Map.entry(
+                                "log.segment.bytes", String.valueOf(config.segmentSize().bytes())),
+                        Map.entry("log.index.size.max.bytes", "1048576"),
+                        // Sync every batch before it is acknowledged or visible to consumers. As
+                        // a broker default it also covers existing topics, changelogs, consumer
+                        // offsets and transaction state, so no transaction survives in part (D159).
+                        Map.entry("log.flush.interval.messages", "1"),
+                        Map.entry("auto.create.topics.enable", "false"),
+                        Map.entry("default.replication.factor", replicas),
+                        Map.entry("min.insync.replicas", replicasInSyncMin),
+                        Map.entry("offsets.topic.replication.factor", replicas),
+                        Map.entry("offsets.topic.num.partitions", "4"),
+                        Map.entry("transaction.state.log.replication.factor", replicas),
+                        Map.entry("transaction.state.log.num.partitions", "4"),
+                        Map.entry("transaction.state.log.min.isr", replicasInSyncMin),
+                        // a killed process's open transactions block the next owner of its
+                        // partitions
+                        Map.entry(
+                                "transaction.abort.timed.out.transaction.cleanup.interval.ms",
+                                "1000"),
+                        Map.entry("share.coordinator.state.topic.replication.factor", replicas),
+                        Map.entry("share.coordinator.state.topic.min.isr", replicasInSyncMin),
+                        // an unresponsive broker loses leadership after this time, and a restarted
+                        // broker waits this long for its old session to expire
+                        Map.entry("broker.session.timeout.ms", brokers > 1 ? "6000" : "3000"),
+                        Map.entry("broker.heartbeat.interval.ms", brokers > 1 ? "1000" : "500"),
+                        // the partitions of a killed process wait this long for a new owner
+                        Map.entry("group.min.session.timeout.ms", "3000"),
+                        Map.entry("group.streams.min.session.timeout.ms", "5000"),
+                        Map.entry("group.streams.session.timeout.ms", "8000"),
+                        // members receive assignments through heartbeats, and startup takes two or
+                        // three
+                        Map.entry("group.streams.min.heartbeat.interval.ms", "300"),
+                        Map.entry("group.streams.heartbeat.interval.ms", "300"),
+                        // do not wait for more members when a group first forms
+                        Map.entry("group.initial.rebalance.delay.ms", "0"),
+                        Map.entry("group.streams.initial.rebalance.delay.ms", "0"),
+                        // otherwise the controller writes and syncs an empty record twice a second
+                        Map.entry("metadata.max.idle.interval.ms", "0"),
+                        // by default a broker exits when its peers take over a minute to start
+                        Map.entry(
+                                "initial.broker.registration.timeout.ms",
+                                String.valueOf(Integer.MAX_VALUE)),
+                        Map.entry("num.network.threads", "2"),
+                        // a request handler blocks while it syncs
+                        Map.entry("num.io.threads", "8"),
+                        Map.entry("num.recovery.threads.per.data.dir", "2"),
+                        Map.entry("background.threads", "2"),
+                        // the default cleaner buffer takes 128 MiB of the heap
+                        Map.entry("log.cleaner.dedupe.buffer.size", "16777216"),
+                        Map.entry("message.max.bytes", String.valueOf(Topics.RECORD_BYTES_MAX)),
+                        // a single broker has no peer to hand leadership to
+                        Map.entry("controlled.shutdown.enable", String.valueOf(brokers > 1))));
+        if (brokers > 1) {
+            properties.setProperty("request.timeout.ms", PEER_TIMEOUT_MS);
+            properties.setProperty("controller.socket.timeout.ms", PEER_TIMEOUT_MS);
+        }
+        if (!config.rack().isEmpty()) {
+            properties.setProperty("broker.rack", config.rack());
+        }
+        return properties;
+    }
+}

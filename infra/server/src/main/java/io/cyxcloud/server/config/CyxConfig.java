@@ -1,0 +1,520 @@
+package io.cyxcloud.server.config;
+
+import io.cyxcloud.shardstore.client.Transport;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The complete configuration, with the same structure as the YAML file. Each role reads the
+ * sections that it needs and translates them into its module's own configuration.
+ */
+public record CyxConfig(
+        @Doc("connection to Kafka, which holds the event log; used by every role") Kafka kafka,
+        @Doc("Avro schemas of the event log; they are built in, so a registry is optional")
+                Schema schema,
+        @Doc("the embedded Kafka broker that `cyxcloud broker` runs") Broker broker,
+        @Doc("settings that must be the same in all processes") Cluster cluster,
+        @Doc("storage node") Node node,
+        @Doc("relay for nodes that cannot accept inbound connections; see node.relays") Relay relay,
+        @Doc("metadata instance: the log folds and their query server") Placement placement,
+        @Doc("repair of lost and corrupt shards, and rebalancing") Repair repair,
+        @Doc("S3 gateway") Gateway gateway,
+        @Doc("web console") Console console,
+        @Doc("projection of the event log into PostgreSQL tables") Projection projection,
+        @Doc("targets for S3 event notifications") Notifications notifications,
+        @Doc("data path of gateways and repair agents") Ingest ingest,
+        @Doc("connections from this process to storage nodes") Net net,
+        @Doc("this process's identity for mutual TLS") Tls tls,
+        @Doc("metrics and health endpoints (plain HTTP) of every process except the broker")
+                Metrics metrics,
+        @Doc("OpenTelemetry request tracing") Traces traces,
+        @Doc("development cluster that `cyxcloud dev` runs") Dev dev) {
+
+    /** Connection and topic settings for Kafka. */
+    public record Kafka(
+            @Doc("comma-separated host:port list of brokers") @Default("127.0.0.1:9092")
+                    String bootstrapServers,
+            @Doc(
+                            "replication factor of the topics that `topics create` creates; dev"
+                                + " uses one replica per broker, up to 3")
+                    @Default("3")
+                    @Range(min = 1, max = 9)
+                    int replicationFactor,
+            @Doc(
+                            "number of partitions of the topics keyed by object; cannot be changed"
+                                + " once the topics exist")
+                    @Default("4")
+                    @Range(min = 1, max = 1024)
+                    int objectPartitions,
+            @Doc(
+                            "number of partitions of the topics keyed by stream; cannot be changed"
+                                + " once the topics exist")
+                    @Default("4")
+                    @Range(min = 1, max = 1024)
+                    int chunkPartitions,
+            @Doc("how long startup may go without progress before it fails") @Default("5m")
+                    Duration waitMax,
+            @Doc(
+                            "new objects are rejected while a broker's disk has less free space;"
+                                    + " 0: a 32nd of the disk, between 32MiB and 512MiB")
+                    @Default("0")
+                    ByteSize diskFreeMin,
+            @Doc("additional Kafka client properties, such as security.protocol") @Default("")
+                    Map<String, String> properties) {}
+
+    /** Settings for the event log's schemas. */
+    public record Schema(
+            @Doc("schema registry for external consumers of the log") Registry registry) {}
+
+    /** An optional external schema registry. */
+    public record Registry(
+            @Doc("Apicurio Registry to publish the schemas to, as http://HOST:PORT; empty: none")
+                    @Default("")
+                    String url) {}
+
+    /** The embedded Kafka broker, which runs in KRaft combined mode (broker and controller). */
+    public record Broker(
+            @Doc("address to listen on and advertise to clients") @Default("127.0.0.1") String host,
+            @Doc("client port; 0 in dev: choose a free port on first start")
+                    @Default("9092")
+                    @Range(min = 0, max = 65_535)
+                    int port,
+            @Doc("KRaft controller port; 0 in dev: choose a free port on first start")
+                    @Default("9093")
+                    @Range(min = 0, max = 65_535)
+                    int controllerPort,
+            @Doc("broker id, unique in the cluster") @Default("1") @Range(min = 1, max = 1000)
+                    int id,
+            @Doc("comma-separated id@host:controllerPort list of all brokers; empty: single broker")
+                    @Default("")
+                    List<String> voters,
+            @Doc(
+                            "Kafka cluster id (22 characters), the same for all brokers; a single"
+                                + " broker generates its own")
+                    @Default("")
+                    String clusterId,
+            @Doc("rack of this broker; replicas are spread across racks") @Default("") String rack,
+            @Doc("log directory; formatted on first start") @Default("data/broker") Path dataDir,
+            @Doc("size of a Kafka log segment") @Default("64MiB") ByteSize segmentSize) {}
+
+    /** Settings that must be the same in all processes. */
+    public record Cluster(
+            @Doc(
+                            "failure detection profile. normal: detects a failed node within 10 s"
+                                + " and tolerates 3 s pauses; fast: within 3 s, tolerates 1 s"
+                                + " pauses")
+                    @Default("normal")
+                    FailureDetectionProfile detection,
+            @Doc(
+                            "regions as name=datacenters, such as eu-west-1=dc1+dc2. A bucket's"
+                                + " LocationConstraint selects a region, and its objects stay"
+                                + " there. gateway.region is also a region, and spans all"
+                                + " datacenters unless it is listed here")
+                    @Default("")
+                    Map<String, String> regions) {}
+
+    /** Settings of a storage node. */
+    public record Node(
+            @Doc("node id, unique in the cluster; must match the name in the node's certificate")
+                    @Default("node-1")
+                    String id,
+            @Doc("datacenter of this node") @Default("dc1") String datacenter,
+            @Doc("rack of this node") @Default("r1") String rack,
+            @Doc("address to listen on and advertise to the cluster") @Default("127.0.0.1")
+                    String host,
+            @Doc("port of the shard protocol") @Default("7101") @Range(min = 1, max = 65_535)
+                    int port,
+            @Doc(
+                            "comma-separated host:port list of relays, for a node that cannot"
+                                + " accept inbound connections (such as behind NAT). The node"
+                                + " registers with the first relay that accepts it and does not"
+                                + " listen itself; empty: listen on host and port")
+                    @Default("")
+                    List<String> relays,
+            @Doc("data directory for shards") @Default("data/node-1") Path dataDir,
+            @Doc("data directories for shards, one per disk; empty: use dataDir") @Default("")
+                    List<String> dataDirs,
+            @Doc(
+                            "maximum bytes to store, divided equally among the disks; 0: the size"
+                                + " of the disks")
+                    @Default("0")
+                    ByteSize capacity,
+            @Doc("new shards are rejected while the file system has less free space")
+                    @Default("64MiB")
+                    ByteSize diskFreeMin,
+            @Doc("scrub period: every shard is read and verified once per period") @Default("7d")
+                    Duration scrubPeriod,
+            @Doc("interval at which the shards on disk are reconciled with metadata") @Default("1d")
+                    Duration reconcileEvery,
+            @Doc(
+                            "space for a copy of the event log that `cyxcloud salvage` can use, in"
+                                + " addition to capacity; 0: no copy. Copies on three nodes are"
+                                + " enough")
+                    @Default("0")
+                    ByteSize logCopyMax,
+            @Doc("maximum lag of the log copy") @Default("10s") Duration logCopyEvery) {}
+
+    /** Settings of a relay. */
+    public record Relay(
+            @Doc("address to listen on") @Default("127.0.0.1") String host,
+            @Doc("TCP port for nodes and their clients")
+                    @Default("7201")
+                    @Range(min = 1, max = 65_535)
+                    int port,
+            @Doc(
+                            "maximum concurrent connections to nodes; one node may use an eighth of"
+                                + " them. Each buffers up to 256 KiB while one end is not reading")
+                    @Default("2048")
+                    @Range(min = 1, max = 100_000)
+                    int connectionsMax) {}
+
+    /** Settings of a metadata instance. */
+    public record Placement(
+            @Doc("address of the query server") @Default("127.0.0.1") String host,
+            @Doc("port of the query server; 0 in dev: choose a free port on first start")
+                    @Default("7001")
+                    @Range(min = 0, max = 65_535)
+                    int port,
+            @Doc("directory of the state stores, which can be rebuilt from the log")
+                    @Default("data/placement")
+                    Path dataDir,
+            @Doc("standby replicas per partition, which take over on failure; 0 to 2")
+                    @Default("1")
+                    @Range(min = 0, max = 2)
+                    int standbys,
+            @Doc(
+                            "Kafka Streams threads; ideally one per object and chunk partition that"
+                                + " this instance owns")
+                    @Default("8")
+                    @Range(min = 1, max = 32)
+                    int threads,
+            @Doc(
+                            "off-heap memory for the state stores, at least 48MiB; 0: 1/32 of the"
+                                + " machine's or container's memory, or 48MiB if the process also"
+                                + " runs other roles")
+                    @Default("0")
+                    ByteSize cache,
+            @Doc("rack of this instance; standbys are placed in other racks where possible")
+                    @Default("")
+                    String rack,
+            @Doc(
+                            "time without heartbeats after which an instance loses its partitions;"
+                                + " 3s to 30s. Brokers reject values below"
+                                + " group.min.session.timeout.ms")
+                    @Default("6s")
+                    Duration sessionTimeout,
+            @Doc(
+                            "history window: how long the shards of deleted and overwritten objects"
+                                + " are retained")
+                    @Default("7d")
+                    Duration horizon,
+            @Doc(
+                            "trim history automatically while more than a fifth of the nodes are"
+                                    + " at least this many percent full; 0: never")
+                    @Default("0")
+                    @Range(min = 0, max = 100)
+                    int autoTrimPercent,
+            @Doc("most recent history that an automatic trim keeps") @Default("1h")
+                    Duration autoTrimKeep,
+            @Doc(
+                            "time after which shards with no placement record in the log are"
+                                + " deleted; must exceed every gateway's ingest.lease")
+                    @Default("8d")
+                    Duration unplacedRetention,
+            @Doc(
+                            "length of a day in bucket lifecycle rules that are set from now on;"
+                                + " use less than 1d only in tests")
+                    @Default("1d")
+                    Duration lifecycleDay,
+            @Doc(
+                            "minimum duration of a drain, so that all writers learn of it; use less"
+                                + " than 45s only in tests")
+                    @Default("45s")
+                    Duration drainMin,
+            @Doc("comma-separated host:port list of query servers, used by all other roles")
+                    @Default("127.0.0.1:7001")
+                    String query) {}
+
+    /** Settings of repair and rebalancing. */
+    public record Repair(
+            @Doc("directory of the state stores, which can be rebuilt from the log")
+                    @Default("data/repair")
+                    Path dataDir,
+            @Doc("how long to wait for a failed node to return before its shards are rebuilt")
+                    @Default("15m")
+                    Duration grace,
+            @Doc("maximum concurrent chunk repairs scheduled by this process")
+                    @Default("64")
+                    @Range(min = 1, max = 1024)
+                    int inFlightMax,
+            @Doc("maximum concurrent repairs that write to the same node")
+                    @Default("16")
+                    @Range(min = 1, max = 1024)
+                    int inFlightPerNodeMax,
+            @Doc("maximum bytes that in-flight repairs read and write") @Default("256MiB")
+                    ByteSize bytesInFlightMax,
+            @Doc("maximum bytes that in-flight repairs write to one node") @Default("64MiB")
+                    ByteSize bytesInFlightPerNodeMax,
+            @Doc("maximum bytes that in-flight repairs transfer into one datacenter from others")
+                    @Default("128MiB")
+                    ByteSize bytesInFlightPerLinkMax,
+            @Doc(
+                            "lowest percentage of the repair and rebalancing limits that the"
+                                + " throttle allows when gateway reads slow down; 100: never"
+                                + " throttle")
+                    @Default("12")
+                    @Range(min = 1, max = 100)
+                    int throttleFloorPercent,
+            @Doc("maximum bytes per hour that rebalancing moves to and from one node")
+                    @Default("10GB")
+                    ByteSize rebalanceBytesPerHour,
+            @Doc(
+                            "maximum bytes per hour that rebalancing moves between one datacenter"
+                                + " and the others")
+                    @Default("100GB")
+                    ByteSize rebalanceLinkBytesPerHour,
+            @Doc(
+                            "rebalancing starts when a node's utilization differs from the"
+                                + " cluster's by this many percentage points, and stops at half of"
+                                + " that")
+                    @Default("5")
+                    @Range(min = 1, max = 50)
+                    int rebalanceSkewPercent) {}
+
+    /** Settings of the S3 gateway. */
+    public record Gateway(
+            @Doc("address to listen on") @Default("127.0.0.1") String host,
+            @Doc("port to listen on; 0 in dev: choose a free port on first start")
+                    @Default("9000")
+                    @Range(min = 0, max = 65_535)
+                    int port,
+            @Doc("default region for new buckets; see cluster.regions") @Default("us-east-1")
+                    String region,
+            @Doc("domain names of the endpoint, for virtual-hosted-style requests (BUCKET.DOMAIN)")
+                    @Default("localhost,s3.localhost")
+                    List<String> domains,
+            @Doc("domain names of the static website endpoint (BUCKET.DOMAIN)")
+                    @Default("web.localhost")
+                    List<String> websiteDomains,
+            @Doc(
+                            "S3 Object Ownership setting of new buckets, which determines who owns"
+                                + " objects and whether ACLs apply")
+                    @Default("BucketOwnerEnforced")
+                    String ownership,
+            @Doc("PEM file with the endpoint's TLS certificate chain; empty: plain HTTP")
+                    @Default("")
+                    String tlsCertificate,
+            @Doc("PEM file with the certificate's private key, unencrypted") @Default("")
+                    String tlsKey,
+            @Doc(
+                            "allow SSE-C keys over plain HTTP, such as behind a proxy that"
+                                + " terminates TLS; always allowed from the local machine")
+                    @Default("false")
+                    boolean customerKeysInClear,
+            @Doc(
+                            "rate limit per access key and gateway, in requests per second; excess"
+                                + " requests get SlowDown; 0: no limit")
+                    @Default("0")
+                    @Range(min = 0, max = 1_000_000)
+                    int requestsPerSecondMax,
+            @Doc(
+                            "maximum concurrent requests per access key and gateway; excess"
+                                + " requests get SlowDown; 0: no limit")
+                    @Default("0")
+                    @Range(min = 0, max = 1_000_000)
+                    int requestsPerKeyMax,
+            @Doc("maximum buckets per user, unless the user's quota overrides it; 0: no limit")
+                    @Default("10000")
+                    @Range(min = 0, max = 1_000_000_000)
+                    int bucketsPerUserMax,
+            @Doc("write every request to cyx.access-log") @Default("true") boolean accessLog,
+            @Doc(
+                            "interval at which server access logs are delivered for buckets with"
+                                + " logging enabled; requires accessLog")
+                    @Default("5m")
+                    Duration bucketLogEvery,
+            @Doc(
+                            "OpenID Connect issuers whose tokens may assume roles, as"
+                                + " URL=audiences; separate audiences with spaces")
+                    @Default("")
+                    Map<String, String> tokenIssuers,
+            @Doc("file with the root access key and secret, mode 600") @Default("data/credentials")
+                    Path credentials) {}
+
+    /** Settings of the web console. The key pair in {@code gateway.credentials} has full access. */
+    public record Console(
+            @Doc("address to listen on (plain HTTP)") @Default("127.0.0.1") String host,
+            @Doc("port to listen on; dev chooses a free port if this one is in use")
+                    @Default("9001")
+                    @Range(min = 0, max = 65_535)
+                    int port,
+            @Doc(
+                            "file in the format of gateway.credentials, with a key pair that can"
+                                + " view cluster health but no stored data; empty: none")
+                    @Default("")
+                    String healthCredentials) {}
+
+    /** Settings of the PostgreSQL projection. */
+    public record Projection(
+            @Doc(
+                            "database URL, as jdbc:postgresql://HOST:PORT/NAME; empty in dev: start"
+                                + " a local database")
+                    @Default("")
+                    String jdbcUrl,
+            @Doc("database user; empty: the user in the URL, or the operating system user")
+                    @Default("")
+                    String user,
+            @Doc(
+                            "file with the database password, mode 600; empty: no password, or the"
+                                + " one in the URL")
+                    @Default("")
+                    String passwordFile,
+            @Doc("how long gateway requests are retained in the tables") @Default("3d")
+                    Duration accessLogKept) {}
+
+    /**
+     * Targets of bucket notifications. Gateways and {@code cyxcloud notifications} must use the
+     * same targets.
+     */
+    public record Notifications(
+            @Doc(
+                            "targets as name=address, where address is http://HOST/PATH,"
+                                + " https://HOST/PATH or kafka:TOPIC. Buckets refer to them as"
+                                + " arn:aws:sns:::NAME or arn:aws:sqs:::NAME")
+                    @Default("")
+                    Map<String, String> targets) {}
+
+    /** Settings of the data path. */
+    public record Ingest(
+            @Doc(
+                            "plaintext size of a chunk, the unit of erasure coding; 0: derive it"
+                                + " from bandwidth and latency")
+                    @Default("0")
+                    ByteSize chunkSize,
+            @Doc("bandwidth to the nodes in bytes per second, used to choose the chunk size")
+                    @Default("1GiB")
+                    ByteSize bandwidth,
+            @Doc("response time of a node, used to choose the chunk size") @Default("4ms")
+                    Duration latency,
+            @Doc("minimum chunk size when it is derived from bandwidth and latency")
+                    @Default("1MiB")
+                    ByteSize chunkSizeMin,
+            @Doc("objects up to this size are stored inline in the log instead of in shards")
+                    @Default("16KiB")
+                    ByteSize inlineSizeMax,
+            @Doc(
+                            "maximum bytes of request bodies buffered per process; writers wait"
+                                + " beyond this limit")
+                    @Default("192MiB")
+                    ByteSize bytesInFlightMax,
+            @Doc("cores used for erasure coding and hashing; 0: all")
+                    @Default("0")
+                    @Range(min = 0, max = 1024)
+                    int cores,
+            @Doc("time within which an upload must be committed; at most 7d") @Default("1d")
+                    Duration lease,
+            @Doc(
+                            "master key file, whose keys wrap the data keys; created on first use"
+                                + " with mode 600")
+                    @Default("data/keys/master.key")
+                    Path keyFile,
+            @Doc(
+                            "file with the passphrase that unlocks keyFile, mode 600; empty:"
+                                + " keyFile is not locked")
+                    @Default("")
+                    Path keyPassphrase) {}
+
+    /** Settings for connections to storage nodes, which listen on the same port for TCP and UDP. */
+    public record Net(
+            @Doc(
+                            "transport to storage nodes. auto: TCP within a datacenter and QUIC"
+                                + " between datacenters; quic falls back to tcp")
+                    @Default("auto")
+                    Transport transport,
+            @Doc("datacenter of this process; empty: infer locality from the round-trip time")
+                    @Default("")
+                    String datacenter,
+            @Doc("largest UDP payload that the network paths carry, in bytes")
+                    @Default("1350")
+                    @Range(min = 1200, max = 16_000)
+                    int datagramBytes) {}
+
+    /** PEM files for mutual TLS, as created by {@code cyxcloud pki issue}. */
+    public record Tls(
+            @Doc("this process's certificate") @Default("data/pki/process.crt") Path certificate,
+            @Doc("this process's private key, PKCS#8, mode 600") @Default("data/pki/process.key")
+                    Path key,
+            @Doc("certificate of the cluster's CA") @Default("data/pki/ca.crt") Path authority) {}
+
+    /** Settings of the server for {@code /metrics}, {@code /healthz} and {@code /readyz}. */
+    public record Metrics(
+            @Doc("address to listen on") @Default("127.0.0.1") String host,
+            @Doc(
+                            "port to listen on; 0: 9600 for dev, 9601 placement, 9602 node, 9603"
+                                + " repair, 9604 gateway, 9605 console, 9606 projection, 9607"
+                                + " notifications, 9608 relay, or a free port if that one is in"
+                                + " use")
+                    @Default("0")
+                    @Range(min = 0, max = 65_535)
+                    int port,
+            @Doc("file to write the address to, for Prometheus file_sd_configs; empty: none")
+                    @Default("")
+                    Path targetFile) {}
+
+    /** Settings for distributed tracing of a sample of requests. */
+    public record Traces(
+            @Doc("OTLP/HTTP collector, as http://HOST:4318/v1/traces; empty: tracing is off")
+                    @Default("")
+                    String endpoint,
+            @Doc(
+                            "traces sampled per million requests and repairs; only the settings of"
+                                + " gateways and repair agents apply")
+                    @Default("1000")
+                    @Range(min = 0, max = 1_000_000)
+                    int perMillion) {}
+
+    /** Settings of the single-machine development cluster. */
+    public record Dev(
+            @Doc("directory for all cluster data") @Default("data") Path dataDir,
+            @Doc(
+                            "port of the first node; the others use consecutive ports; 0: choose"
+                                + " free ports on first start")
+                    @Default("7101")
+                    @Range(min = 0, max = 65_000)
+                    int nodePort,
+            @Doc("maximum bytes that each node stores; 0: an equal share of the disk") @Default("0")
+                    ByteSize nodeCapacity,
+            @Doc(
+                            "number of storage nodes, spread over the datacenters; can only be"
+                                + " increased once there is data. Class STANDARD needs at least 14")
+                    @Default("14")
+                    @Range(min = 6, max = 200)
+                    int nodes,
+            @Doc("number of datacenters; cannot be changed once there is data")
+                    @Default("4")
+                    @Range(min = 1, max = 6)
+                    int datacenters,
+            @Doc("number of brokers; cannot be changed after the first start")
+                    @Default("1")
+                    @Range(min = 1, max = 5)
+                    int brokers,
+            @Doc("number of metadata instances; if more than one, each runs in a separate process")
+                    @Default("1")
+                    @Range(min = 1, max = 9)
+                    int placements,
+            @Doc("number of gateways; if more than one, each runs in a separate process")
+                    @Default("1")
+                    @Range(min = 1, max = 9)
+                    int gateways,
+            @Doc("run the web console") @Default("true") boolean console,
+            @Doc("run the PostgreSQL projection; see the projection section") @Default("false")
+                    boolean projection,
+            @Doc("run each role in a separate process") @Default("false") boolean processes,
+            @Doc("comma-separated additional JVM flags for child processes") @Default("")
+                    List<String> javaFlags,
+            @Doc("restart child processes that exit unexpectedly") @Default("true")
+                    boolean restart) {}
+}

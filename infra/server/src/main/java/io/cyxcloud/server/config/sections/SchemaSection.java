@@ -1,0 +1,66 @@
+package io.cyxcloud.server.config.sections;
+
+import io.cyxcloud.events.codec.RegistryUnavailableException;
+import io.cyxcloud.events.codec.SchemaBundle;
+import io.cyxcloud.events.codec.SchemaRegistry;
+import io.cyxcloud.events.codec.SchemaSource;
+import io.cyxcloud.events.log.LoggedSchemas;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.error.OperatorException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Configures where a process looks up unknown Avro schemas: the event log and, optionally, a schema
+ * registry.
+ */
+public final class SchemaSection {
+    private static final Logger LOG = LoggerFactory.getLogger(SchemaSection.class);
+
+    private SchemaSection() {}
+
+    /** Installs the schema sources for this process. */
+    public static void installSources(CyxConfig config) {
+        List<SchemaSource> sources = new ArrayList<>();
+        sources.add(new LoggedSchemas(BrokerLink.access(config.kafka())));
+        registry(config.schema()).ifPresent(sources::add);
+        SchemaBundle.events().setFallbackSources(sources);
+    }
+
+    private static Optional<SchemaRegistry> registry(CyxConfig.Schema config) {
+        String url = config.registry().url();
+        if (url.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!url.matches("https?://[^/]+.*")) {
+            throw new OperatorException("schema.registry.url: expected http://HOST:PORT");
+        }
+        return Optional.of(new SchemaRegistry(URI.create(url)));
+    }
+
+    /**
+     * Installs the schema sources and publishes this version's schemas to the registry. An
+     * unavailable registry does not block startup; the next start retries.
+     */
+    public static void installAndPublish(CyxConfig config) {
+        installSources(config);
+        registry(config.schema())
+                .ifPresent(registry -> {
+                    try {
+                        int count = registry.publish(SchemaBundle.events());
+                        LOG.info("published {} new schemas to the schema registry", count);
+                    } catch (RegistryUnavailableException e) {
+                        LOG.warn(
+                                "could not publish this version's schemas to the schema registry",
+                                e);
+                    }
+                });
+    }
+}

@@ -1,0 +1,25 @@
+package io.cyxcloud.server.config.sections;
+
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.error.OperatorException;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Validates the {@code tls} configuration section. */
+public final class TlsSection {
+    private TlsSection() {}
+
+    /** Returns the TLS files after checking that all are readable. */
+    public static TlsFiles files(CyxConfig.Tls config) {
+        for (Path file : List.of(config.certificate(), config.key(), config.authority())) {
+            if (!Files.isReadable(file)) {
+                throw new OperatorException(
+                        file + " cannot be read; create certificates with 'cyxcloud pki issue'");
+            }
+        }
+        return new TlsFiles(config.certificate(), config.key(), config.authority());
+    }
+}

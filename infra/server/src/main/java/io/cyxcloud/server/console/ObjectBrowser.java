@@ -1,0 +1,248 @@
+package io.cyxcloud.server.console;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.chunk.ShardLocation;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.query.ListQuery;
+import io.cyxcloud.events.query.ListedObject;
+import io.cyxcloud.events.query.ListedVersion;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.events.query.ObjectPage;
+import io.cyxcloud.events.query.VersionPage;
+import io.cyxcloud.events.query.VersionsQuery;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.Metadata;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Renders buckets, objects, versions and shard locations as JSON. Reads are linearizable and
+ * bounded by a page size. Blocking; thread-safe.
+ */
+final class ObjectBrowser {
+    static final int BUCKETS_MAX = 1_000;
+    static final int KEYS_MAX = 200;
+    static final int VERSIONS_MAX = 100;
+    static final int CHUNKS_MAX = 64;
+
+    private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+
+    private final Metadata metadata;
+
+    ObjectBrowser(Metadata metadata) {
+        this.metadata = metadata;
+    }
+
+    /**
+     * Returns one page of the buckets whose names start with {@code prefix} and follow {@code
+     * after}.
+     */
+    ObjectNode buckets(String prefix, String after) {
+        BucketsResponse page = metadata.buckets(new FindBuckets(prefix, after, null, BUCKETS_MAX));
+        ObjectNode json = JSON.objectNode();
+        json.put("truncated", page.truncated())
+                .put("next", page.truncated() ? page.rows().getLast().name() : "");
+        ArrayNode buckets = json.putArray("buckets");
+        page.rows().forEach(row -> buckets.add(bucket(row)));
+        return json;
+    }
+
+    static ObjectNode bucket(BucketRow row) {
+        return JSON.objectNode()
+                .put("name", row.name())
+                .put("id", row.bucket().value().toString())
+                .put("owner", row.owner())
+                .put("createdMs", row.createdMs())
+                .put("state", row.state().getClass().getSimpleName().replace("Bucket", ""))
+                .put("versioning", row.rules().versioning().name())
+                .put("objectLock", row.rules().objectLock());
+    }
+
+    /** Returns the id under which a bucket appears in events. */
+    Optional<String> bucketId(String name) {
+        return metadata.bucket(name).map(row -> row.bucket().value().toString());
+    }
+
+    /**
+     * Returns a page of keys and common prefixes, or empty if the bucket does not exist.
+     *
+     * @param asOf point in time in Unix ms; empty for the current state
+     */
+    Optional<ObjectNode> objects(String bucket, String prefix, String after, OptionalLong asOf) {
+        return metadata.bucket(bucket)
+                .map(row -> {
+                    ListQuery query = new ListQuery(row.bucket(), prefix, "/", after, KEYS_MAX);
+                    ObjectPage page =
+                            asOf.isPresent()
+                                    ? metadata.listAsOf(query, asOf.getAsLong())
+                                    : metadata.list(query);
+                    ObjectNode json = JSON.objectNode();
+                    json.put("truncated", page.truncated()).put("next", page.nextStartAfter());
+                    ArrayNode prefixes = json.putArray("prefixes");
+                    page.commonPrefixes().forEach(prefixes::add);
+                    ArrayNode objects = json.putArray("objects");
+                    for (ListedObject one : page.entries()) {
+                        objects.addObject()
+                                .put("key", one.key())
+                                .put("sizeBytes", one.sizeBytes())
+                                .put("etag", one.etag())
+                                .put("modifiedMs", one.modifiedMs())
+                                .put("storageClass", one.storageClass());
+                    }
+                    return json;
+                });
+    }
+
+    /**
+     * Returns one version of a key, the list of its versions, and a page of its chunks with their
+     * shards.
+     */
+    Optional<ObjectNode> object(
+            String bucket, String key, @Nullable VersionName version, int streamIndex, int chunk) {
+        return metadata.bucket(bucket)
+                .map(row -> {
+                    ObjectRow found = metadata.find(row.bucket(), key, version).row();
+                    ArrayNode versions = versions(row, key);
+                    boolean truncated = versions.size() > VERSIONS_MAX;
+                    if (truncated) {
+                        versions.remove(VERSIONS_MAX);
+                    }
+                    return object(row, key, found, versions, streamIndex, chunk)
+                            .put("versionsTruncated", truncated);
+                });
+    }
+
+    /**
+     * Returns the version that was current at a point in time, with its present shard locations.
+     *
+     * @param timeMs Unix ms
+     */
+    Optional<ObjectNode> objectAsOf(
+            String bucket, String key, long timeMs, int streamIndex, int chunk) {
+        return metadata.bucket(bucket)
+                .map(row -> {
+                    ObjectRow found = metadata.findAsOf(row.bucket(), key, timeMs).row();
+                    return object(row, key, found, JSON.arrayNode(), streamIndex, chunk);
+                });
+    }
+
+    private ObjectNode object(
+            BucketRow row,
+            String key,
+            @Nullable ObjectRow found,
+            ArrayNode versions,
+            int streamIndex,
+            int chunk) {
+        ObjectNode json = JSON.objectNode();
+        json.put("bucket", row.name()).put("key", key);
+        json.set("versions", versions);
+        if (found == null) {
+            json.putNull("version");
+            return json;
+        }
+        json.set("version", version(found.version()));
+        switch (found.version().body()) {
+            case Inline inline ->
+                    json.putObject("body")
+                            .put("kind", "inline")
+                            .put("sealedBytes", inline.ciphertext().size());
+            case Streamed streamed -> json.set("body", streams(streamed, streamIndex, chunk));
+        }
+        return json;
+    }
+
+    /** Returns the newest versions of a key, with one extra entry if the list is truncated. */
+    private ArrayNode versions(BucketRow row, String key) {
+        ArrayNode json = JSON.arrayNode();
+        VersionPage page =
+                metadata.versions(
+                        new VersionsQuery(row.bucket(), key, "", "", null, VERSIONS_MAX + 1));
+        for (ListedVersion one : page.entries()) {
+            if (one.key().equals(key)) { // The key's own versions sort before those of longer keys.
+                json.addObject()
+                        .put("id", one.name().text())
+                        .put("latest", one.latest())
+                        .put("deleteMarker", one.deleteMarker())
+                        .put("sizeBytes", one.sizeBytes())
+                        .put("etag", one.etag())
+                        .put("modifiedMs", one.modifiedMs());
+            }
+        }
+        return json;
+    }
+
+    private static ObjectNode version(ObjectVersion version) {
+        ObjectNode json = JSON.objectNode();
+        json.put("sizeBytes", version.sizeBytes())
+                .put("etag", version.etag())
+                .put("modifiedMs", version.modifiedMs())
+                .put("storageClass", version.storageClass())
+                .put("legalHold", version.legalHold());
+        if (version.retention() != null) {
+            json.put("retainedUntilMs", version.retention().untilMs())
+                    .put("retention", version.retention().mode().name());
+        }
+        version.headers().forEach(json.putObject("headers")::put);
+        version.userMetadata().forEach(json.putObject("metadata")::put);
+        version.checksums().forEach(json.putObject("checksums")::put);
+        version.tags().forEach(json.putObject("tags")::put);
+        return json;
+    }
+
+    private ObjectNode streams(Streamed body, int streamIndex, int firstChunk) {
+        ObjectNode json = JSON.objectNode();
+        json.put("kind", "streams").put("streamIndex", streamIndex).put("firstChunk", firstChunk);
+        ArrayNode streams = json.putArray("streams");
+        for (StreamManifest one : body.streams()) {
+            streams.addObject()
+                    .put("id", one.stream().value().toString())
+                    .put("chunks", one.chunkCount())
+                    .put("lengthBytes", one.lengthBytes());
+        }
+        ArrayNode chunks = json.putArray("chunks");
+        if (streamIndex < body.streams().size()) {
+            StreamManifest stream = body.streams().get(streamIndex);
+            int count = Math.min(CHUNKS_MAX, stream.chunkCount() - firstChunk);
+            if (count > 0) {
+                metadata.chunks(stream.stream(), firstChunk, count)
+                        .forEach(chunk -> chunks.add(chunk(chunk)));
+            }
+        }
+        return json;
+    }
+
+    private static ObjectNode chunk(ChunkLocation chunk) {
+        ObjectNode json = JSON.objectNode();
+        json.put("index", chunk.chunk().index())
+                .put("storageClass", chunk.storageClass())
+                .put("scheme", chunk.scheme().family().label())
+                .put("shardCount", chunk.scheme().totalShards())
+                .put("dataShards", chunk.scheme().dataShards())
+                .put("lengthBytes", chunk.lengthBytes())
+                .put("shardSizeBytes", chunk.shardSizeBytes())
+                .put("available", chunk.health().availableCount());
+        ArrayNode missing = json.putArray("missing");
+        chunk.health().missing().forEach(missing::add);
+        ArrayNode shards = json.putArray("shards");
+        for (ShardLocation shard : chunk.shards()) {
+            shards.addObject()
+                    .put("index", shard.index())
+                    .put("node", shard.node().value())
+                    .put("acknowledged", shard.acknowledged());
+        }
+        return json;
+    }
+}

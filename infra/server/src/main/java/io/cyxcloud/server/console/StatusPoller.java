@@ -1,0 +1,153 @@
+package io.cyxcloud.server.console;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.console.core.Sample;
+import io.cyxcloud.server.console.core.SampleHistory;
+import io.cyxcloud.server.metrics.ClusterMeters;
+import io.cyxcloud.server.status.ClusterStatusReader;
+import io.cyxcloud.server.status.StatusJson;
+import io.cyxcloud.server.status.core.ClusterStatus;
+import io.cyxcloud.server.status.core.HealthVerdict;
+import io.cyxcloud.server.status.core.NodeStatus;
+import io.cyxcloud.server.status.core.RedundancySummary;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+
+/**
+ * Polls the cluster status every two seconds on its own thread, and keeps the latest status and one
+ * hour of samples. If a poll fails, the failure is the status until the next poll. Thread-safe.
+ */
+public final class StatusPoller implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StatusPoller.class);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+
+    private final CyxConfig config;
+    private final ClusterMeters meters;
+    private final SampleHistory history = new SampleHistory();
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Thread thread;
+    private volatile ObjectNode status =
+            StatusJson.of(
+                    HealthVerdict.unreachable("the console is waiting for its first status poll"));
+
+    /**
+     * Starts polling.
+     *
+     * @param meters updated after each poll
+     */
+    public StatusPoller(CyxConfig config, ClusterMeters meters) {
+        this.config = config;
+        this.meters = meters;
+        this.thread = Thread.ofPlatform().daemon().name("console-pulse").start(this::run);
+    }
+
+    /** Returns the latest status. Callers must not modify it. */
+    public ObjectNode status() {
+        return status;
+    }
+
+    /** Returns the last hour of samples as one array per plot, all of equal length. */
+    public ObjectNode series() {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ArrayNode at = json.putArray("atMs");
+        ArrayNode commands = json.putArray("objectCommands");
+        ArrayNode shards = json.putArray("shardEvents");
+        ArrayNode reads = json.putArray("readP99Us");
+        ArrayNode writes = json.putArray("writeP99Us");
+        ArrayNode repairs = json.putArray("repairsInFlight");
+        ArrayNode rebuilt = json.putArray("rebuiltInMinute");
+        ArrayNode incomplete = json.putArray("incomplete");
+        for (Sample sample : history.samples()) {
+            at.add(sample.atMs());
+            commands.add(sample.objectCommands());
+            shards.add(sample.shardEvents());
+            reads.add(sample.readP99Us());
+            writes.add(sample.writeP99Us());
+            repairs.add(sample.repairsInFlight());
+            rebuilt.add(sample.rebuiltInMinute());
+            incomplete.add(sample.incompleteCount());
+        }
+        return json;
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        try {
+            thread.join(STOP_TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void run() {
+        while (closed.getCount() > 0) {
+            try (ClusterStatusReader watch = ClusterStatusReader.open(config, COUNT_TIMEOUT)) {
+                do {
+                    poll(watch);
+                } while (!awaitCloseOrNextPoll());
+            } catch (RuntimeException e) {
+                LOG.warn("cannot poll the cluster status: {}", e.toString());
+                status = StatusJson.of(HealthVerdict.unreachable(String.valueOf(e.getMessage())));
+                meters.clear();
+                if (awaitCloseOrNextPoll()) {
+                    return;
+                }
+            } catch (InterruptedException e) {
+                return; // Only process shutdown interrupts this thread.
+            }
+        }
+    }
+
+    private boolean awaitCloseOrNextPoll() {
+        try {
+            return closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            return true;
+        }
+    }
+
+    private void poll(ClusterStatusReader watch) {
+        ClusterStatus current = watch.read();
+        status = StatusJson.of(current);
+        meters.update(current);
+        history.add(
+                new Sample(
+                        current.atMs(),
+                        current.rates().objectCommands(),
+                        current.rates().shardEvents(),
+                        slowest(current, Heartbeat::readP99Us),
+                        slowest(current, Heartbeat::writeP99Us),
+                        current.repairs().size(),
+                        current.rebuiltInMinute(),
+                        incomplete(current.redundancy())));
+    }
+
+    private static long slowest(ClusterStatus status, ToLongFunction<Heartbeat> latency) {
+        long slowest = 0;
+        for (NodeStatus node : status.nodes()) {
+            if (node.heartbeat() != null) {
+                slowest = Math.max(slowest, latency.applyAsLong(node.heartbeat()));
+            }
+        }
+        return slowest;
+    }
+
+    private static long incomplete(@Nullable RedundancySummary redundancy) {
+        return redundancy == null ? 0 : redundancy.degradedCount() + redundancy.lostCount();
+    }
+}

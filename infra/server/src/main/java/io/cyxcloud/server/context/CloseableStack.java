@@ -1,0 +1,49 @@
+package io.cyxcloud.server.context;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Closes resources in reverse order of registration. A failure to close one does not affect the
+ * others.
+ */
+public final class CloseableStack implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(CloseableStack.class);
+
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+    public synchronized <T extends AutoCloseable> T add(T resource) {
+        opened.push(resource);
+        return resource;
+    }
+
+    @Override
+    public void close() {
+        // An interrupted startup must still release its resources.
+        boolean interrupted = Thread.interrupted();
+        closeAll();
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void closeAll() {
+        while (true) {
+            AutoCloseable last;
+            synchronized (this) {
+                last = opened.poll();
+            }
+            if (last == null) {
+                return;
+            }
+            try {
+                last.close();
+            } catch (Exception e) {
+                LOG.warn("failed to close {}", last, e);
+            }
+        }
+    }
+}

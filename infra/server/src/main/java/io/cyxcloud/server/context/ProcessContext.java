@@ -1,0 +1,255 @@
+package io.cyxcloud.server.context;
+
+import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.placement.client.ClusterView;
+import io.cyxcloud.placement.client.RemoteMetadata;
+import io.cyxcloud.placement.client.StateCounts;
+import io.cyxcloud.placement.client.StateDigests;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.config.sections.SchemaSection;
+import io.cyxcloud.server.config.sections.TlsSection;
+import io.cyxcloud.server.metrics.HealthChecks;
+import io.cyxcloud.server.metrics.MeterGroup;
+import io.cyxcloud.server.metrics.ProcessMonitor;
+import io.cyxcloud.server.process.StartupWatch;
+import io.cyxcloud.server.roles.PlacementRole;
+import io.cyxcloud.server.trace.Traces;
+import io.cyxcloud.shardstore.client.ShardClient;
+import io.cyxcloud.shardstore.kafka.EventLogHeartbeats;
+import io.cyxcloud.shardstore.protocol.NetThreads;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The resources that the roles of one process share: event log clients, the cluster map and event
+ * loops. Each is opened on first use and closed after the roles. Thread-safe.
+ */
+public final class ProcessContext implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ProcessContext.class);
+    private static final int NET_THREADS = 2;
+    private static final Duration METADATA_DEADLINE = Duration.ofSeconds(10);
+
+    private final CyxConfig config;
+    private final KafkaAccess kafka;
+    private final boolean manyRoles;
+    private final Consumer<String> onRoleFailure;
+    private final ProcessMonitor monitor;
+    private final StartupWatch startup;
+    private final CloseableStack opened = new CloseableStack();
+    private @Nullable EventLog foregroundLog;
+    private @Nullable EventLog backgroundLog;
+    private @Nullable ClusterView cluster;
+    private @Nullable EventLogHeartbeats heartbeats;
+    private @Nullable NetThreads netThreads;
+    private @Nullable Traces traces;
+    private @Nullable Metadata localMetadata;
+    private @Nullable Metadata remoteMetadata;
+
+    /**
+     * Waits until a broker is reachable and the topics exist.
+     *
+     * @param manyRoles whether this process runs a whole cluster, in which case each role uses
+     *     fewer resources
+     * @param onRoleFailure receives the reason when a role stops unexpectedly, on any thread
+     */
+    public static ProcessContext connect(
+            CyxConfig config, boolean manyRoles, Consumer<String> onRoleFailure)
+            throws InterruptedException {
+        return connect(
+                config,
+                manyRoles,
+                onRoleFailure,
+                ProcessMonitor.withoutServer(),
+                new StartupWatch(config.kafka().waitMax(), LOG::info));
+    }
+
+    /**
+     * Connects in a process that exports metrics and health checks.
+     *
+     * @param monitor not closed with the context
+     * @param startup waits for the roles' startup steps and reports their progress
+     */
+    public static ProcessContext connect(
+            CyxConfig config,
+            boolean manyRoles,
+            Consumer<String> onRoleFailure,
+            ProcessMonitor monitor,
+            StartupWatch startup)
+            throws InterruptedException {
+        try (BrokerLink broker = new BrokerLink(config.kafka(), startup)) {
+            broker.awaitBroker();
+            broker.awaitTopics();
+        }
+        SchemaSection.installAndPublish(config);
+        return new ProcessContext(config, manyRoles, onRoleFailure, monitor, startup);
+    }
+
+    private ProcessContext(
+            CyxConfig config,
+            boolean manyRoles,
+            Consumer<String> onRoleFailure,
+            ProcessMonitor monitor,
+            StartupWatch startup) {
+        this.startup = startup;
+        this.config = config;
+        this.kafka = BrokerLink.access(config.kafka());
+        this.manyRoles = manyRoles;
+        this.onRoleFailure = onRoleFailure;
+        this.monitor = monitor;
+    }
+
+    public KafkaAccess kafka() {
+        return kafka;
+    }
+
+    public StartupWatch startup() {
+        return startup;
+    }
+
+    public boolean hasManyRoles() {
+        return manyRoles;
+    }
+
+    /** Creates a group for one role's meters. The role must close the group. */
+    public MeterGroup meters() {
+        return monitor.meters().group();
+    }
+
+    /** Returns the exporter for traced requests. */
+    public synchronized Traces traces() {
+        if (traces == null) {
+            traces = opened.add(Traces.open(config.traces()));
+        }
+        return traces;
+    }
+
+    /** Returns the registry of readiness checks. */
+    public HealthChecks healthChecks() {
+        return monitor.healthChecks();
+    }
+
+    /** Returns the log client for appends that a caller waits for. */
+    public synchronized EventLog foregroundLog() {
+        if (foregroundLog == null) {
+            foregroundLog =
+                    opened.add(new EventLog(kafka, "cyxcloud", EventLog.Limits.LOW_LATENCY));
+        }
+        return foregroundLog;
+    }
+
+    /** Returns the log client for events that no caller waits for. */
+    public synchronized EventLog backgroundLog() {
+        if (backgroundLog == null) {
+            backgroundLog =
+                    opened.add(new EventLog(kafka, "cyxcloud-facts", EventLog.Limits.BACKGROUND));
+        }
+        return backgroundLog;
+    }
+
+    /** Returns the live view of the cluster map. */
+    public synchronized ClusterView cluster() {
+        if (cluster == null) {
+            cluster = opened.add(new ClusterView(kafka));
+        }
+        return cluster;
+    }
+
+    /** Returns the publisher of node heartbeats. */
+    public synchronized EventLogHeartbeats heartbeats() {
+        if (heartbeats == null) {
+            heartbeats = opened.add(new EventLogHeartbeats(kafka));
+        }
+        return heartbeats;
+    }
+
+    /** Reports that a role has stopped unexpectedly. */
+    public void roleFailed(String reason) {
+        healthChecks().fail(reason);
+        onRoleFailure.accept(reason);
+    }
+
+    public synchronized NetThreads netThreads() {
+        if (netThreads == null) {
+            netThreads = opened.add(new NetThreads(NET_THREADS, "shard-net"));
+        }
+        return netThreads;
+    }
+
+    /**
+     * Returns the metadata of this process's placement role if there is one, and otherwise a remote
+     * client.
+     */
+    public synchronized Metadata metadata(CyxConfig callerConfig) {
+        if (localMetadata != null) {
+            return localMetadata;
+        }
+        if (remoteMetadata == null) {
+            remoteMetadata =
+                    opened.add(
+                            RemoteMetadata.connect(
+                                    instances(config),
+                                    TlsSection.files(callerConfig.tls()),
+                                    foregroundLog(),
+                                    METADATA_DEADLINE));
+        }
+        return remoteMetadata;
+    }
+
+    public CommandLog commandLog() {
+        return CommandLog.of(foregroundLog());
+    }
+
+    /** Creates a shard client on this process's event loops. The caller must close it. */
+    public ShardClient shardClient(CyxConfig callerConfig) throws IOException {
+        return NetSection.client(callerConfig, this);
+    }
+
+    /** Connects a client for state digests, using the configured certificate. */
+    public static StateDigests stateDigests(CyxConfig config, Duration deadline) {
+        return StateDigests.connect(instances(config), TlsSection.files(config.tls()), deadline);
+    }
+
+    /** Connects a client for state counts, using the configured certificate. */
+    public static StateCounts stateCounts(CyxConfig config, Duration deadline) {
+        return StateCounts.connect(instances(config), TlsSection.files(config.tls()), deadline);
+    }
+
+    /** Returns the configured garbage collection limits. */
+    public static GarbageLimits garbageLimits(CyxConfig config) {
+        return PlacementRole.garbage(config);
+    }
+
+    /** Returns the query endpoints of the metadata instances. */
+    public static List<QueryEndpoint> instances(CyxConfig config) {
+        return Arrays.stream(config.placement().query().split(","))
+                .map(String::strip)
+                .map(QueryEndpoint::parse)
+                .toList();
+    }
+
+    /**
+     * Sets the metadata of the placement role in this process, or null once that role has stopped.
+     */
+    public synchronized void setLocalMetadata(@Nullable Metadata metadata) {
+        localMetadata = metadata;
+    }
+
+    @Override
+    public void close() {
+        opened.close();
+    }
+}

@@ -1,0 +1,313 @@
+package io.cyxcloud.server.logcopy;
+
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.ContainerFile;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LoggedHeader;
+import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.logcopy.ManifestChain.Link;
+import io.cyxcloud.server.logcopy.core.ExportManifest;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Incrementally copies the permanently retained topics to an {@link Archive}, resuming after its
+ * last step. A step that a crash interrupts does not count and is repeated. Never writes to the
+ * log. Blocking and not thread-safe.
+ */
+public final class LogExport implements AutoCloseable {
+    /**
+     * The uncompressed record bytes per step. A step can exceed this by the records already
+     * fetched.
+     */
+    private static final int STEP_BYTES_MAX = 24 << 20;
+
+    private static final int FETCH_BYTES_MAX = 4 << 20;
+    private static final Duration POLL_MAX = Duration.ofMillis(500);
+
+    /** If expected records do not arrive for this long, a partition is considered unavailable. */
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
+
+    /**
+     * The topics that grow on an idle cluster, through idle ticks and the watermarks that follow.
+     */
+    private static final Set<String> IDLE_TICK_TOPICS =
+            Set.of(Topics.OBJECT_COMMANDS.name(), Topics.STREAM_EVENTS.name());
+
+    private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.forEvents(LoggedRecord.class);
+
+    private final Admin admin;
+    private final CausalEndOffsets endOffsets;
+    private final KafkaConsumer<byte[], byte[]> consumer;
+    private final Archive archive;
+    private final int stepBytesMax;
+    private final ManifestChain chain;
+    private final Consumer<ExportManifest> onStep;
+    private final LogIdentity identity;
+    private final String cluster;
+    private final Map<TopicPartition, Long> next = new HashMap<>();
+    private @Nullable Link last;
+
+    /**
+     * Opens the export and finds the archive's last step.
+     *
+     * @param onStep called after each step is committed
+     * @throws OperatorException if the archive belongs to another log
+     */
+    public LogExport(KafkaAccess kafka, Archive archive, Consumer<ExportManifest> onStep)
+            throws IOException, InterruptedException {
+        this(kafka, archive, STEP_BYTES_MAX, onStep);
+    }
+
+    /**
+     * Opens the export with a smaller step size, to save memory.
+     *
+     * @param stepBytesMax the uncompressed record bytes per step
+     */
+    LogExport(KafkaAccess kafka, Archive archive, int stepBytesMax, Consumer<ExportManifest> onStep)
+            throws IOException, InterruptedException {
+        this.archive = archive;
+        this.stepBytesMax = stepBytesMax;
+        this.chain = new ManifestChain(archive);
+        this.onStep = onStep;
+        this.admin = Admin.create(kafka.with(Map.of("client.id", "cyxcloud-export")));
+        this.endOffsets = new CausalEndOffsets(admin);
+        this.consumer = consumer(kafka);
+        try {
+            this.identity = new LogIdentity(kafka, admin);
+            this.cluster = identity.current();
+            this.last = chain.last().orElse(null);
+            if (last != null) {
+                resume(last.manifest());
+            }
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private void requireSameLog(String exported, String current) {
+        if (!exported.equals(current)) {
+            throw new OperatorException(
+                    ("%s has the log of the Kafka cluster %s, but this is %s: export an imported or"
+                         + " reconciled log to a new location")
+                            .formatted(archive, exported, current));
+        }
+    }
+
+    private void resume(ExportManifest done) {
+        requireSameLog(done.cluster(), cluster);
+        done.ends()
+                .forEach((topic, ends) -> {
+                    for (int p = 0; p < ends.size(); p++) {
+                        next.put(new TopicPartition(topic, p), ends.get(p));
+                    }
+                });
+    }
+
+    /**
+     * Exports up to the log's current end offsets.
+     *
+     * @return the last step, or empty if there was nothing new
+     */
+    public Optional<ExportManifest> run() throws IOException, InterruptedException {
+        return run(System.currentTimeMillis(), endOffsets.snapshot());
+    }
+
+    /**
+     * Like {@link #run()}, but skips the export if only the idle tick topics grew, so that an idle
+     * cluster produces no files. A very recent small object may have to wait for the next run.
+     */
+    public Optional<ExportManifest> runIfChanged() throws IOException, InterruptedException {
+        long nowMs = System.currentTimeMillis();
+        Map<TopicPartition, Long> ends = endOffsets.snapshot();
+        boolean changed =
+                ends.entrySet().stream()
+                        .filter(end -> !IDLE_TICK_TOPICS.contains(end.getKey().topic()))
+                        .anyMatch(end -> end.getValue() > next.getOrDefault(end.getKey(), 0L));
+        return changed ? run(nowMs, ends) : Optional.empty();
+    }
+
+    private Optional<ExportManifest> run(long nowMs, Map<TopicPartition, Long> ends)
+            throws IOException, InterruptedException {
+        requireSameLog(cluster, identity.current());
+        requireContiguous(ends);
+        consumer.assign(ends.keySet());
+        consumer.resume(ends.keySet());
+        ends.keySet()
+                .forEach(partition -> consumer.seek(partition, next.getOrDefault(partition, 0L)));
+        Optional<ExportManifest> manifest = step(ends, nowMs);
+        while (manifest.isPresent() && !manifest.get().whole()) {
+            manifest = step(ends, nowMs);
+        }
+        return manifest;
+    }
+
+    /** Rejects an export that would have a gap or would continue a different log. */
+    private void requireContiguous(Map<TopicPartition, Long> ends) throws InterruptedException {
+        Map<TopicPartition, Long> startOffsets = endOffsets.startOffsets(ends.keySet());
+        for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
+            TopicPartition partition = end.getKey();
+            long from = next.computeIfAbsent(partition, _ -> 0L);
+            if (startOffsets.getOrDefault(partition, 0L) > from) {
+                throw new OperatorException(
+                        "%s begins at %d: earlier records were deleted before they were exported"
+                                .formatted(partition, startOffsets.get(partition)));
+            }
+            if (end.getValue() < from) {
+                throw new OperatorException(
+                        "%s ends at %d, but %d offsets were already exported: %s holds a different log"
+                                .formatted(partition, end.getValue(), from, archive));
+            }
+        }
+    }
+
+    private Optional<ExportManifest> step(Map<TopicPartition, Long> ends, long nowMs)
+            throws IOException {
+        int count = 0;
+        byte[] file;
+        try (ContainerFile<LoggedRecord> records = new ContainerFile<>(CODEC)) {
+            long bytes = 0;
+            long lastProgressNs = System.nanoTime();
+            while (pauseAtEnd(ends) && bytes < stepBytesMax) {
+                int before = count;
+                ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL_MAX);
+                for (ConsumerRecord<byte[], byte[]> record : polled) {
+                    if (record.offset() < endOf(ends, record)) {
+                        LoggedRecord logged = logged(record);
+                        records.add(logged);
+                        bytes += logged.size();
+                        count++;
+                    }
+                }
+                lastProgressNs = count > before ? System.nanoTime() : lastProgressNs;
+                requireProgress(lastProgressNs);
+            }
+            file = records.finish();
+        }
+        boolean consistent = !pauseAtEnd(ends);
+        ends.forEach((partition, end) ->
+                next.put(partition, Math.min(end, consumer.position(partition))));
+        if (count == 0 && (last == null || last.manifest().whole())) {
+            return Optional.empty();
+        }
+        return Optional.of(add(file, count, consistent, nowMs));
+    }
+
+    private ExportManifest add(byte[] file, int recordCount, boolean consistent, long nowMs)
+            throws IOException {
+        Link before = last;
+        long number = before == null ? 1 : before.manifest().number() + 1;
+        String digest = ManifestChain.digest(file);
+        ExportManifest manifest =
+                new ExportManifest(
+                        ExportManifest.FORMAT,
+                        number,
+                        before == null ? "" : before.digest(),
+                        nowMs,
+                        cluster,
+                        consistent,
+                        ExportManifest.recordsName(number, digest),
+                        digest,
+                        recordCount,
+                        before == null ? 0 : before.manifest().recordsSoFar(),
+                        byTopic());
+        var _ =
+                archive.create(
+                        manifest.file(),
+                        file); // the name is content-addressed, so an existing file is identical
+        last = chain.add(manifest);
+        onStep.accept(manifest);
+        return manifest;
+    }
+
+    private static long endOf(
+            Map<TopicPartition, Long> ends, ConsumerRecord<byte[], byte[]> record) {
+        return ends.getOrDefault(new TopicPartition(record.topic(), record.partition()), 0L);
+    }
+
+    /** Pauses the partitions that reached their end, and returns whether any have more to read. */
+    private boolean pauseAtEnd(Map<TopicPartition, Long> ends) {
+        List<TopicPartition> done =
+                ends.entrySet().stream()
+                        .filter(end -> consumer.position(end.getKey()) >= end.getValue())
+                        .map(Map.Entry::getKey)
+                        .toList();
+        consumer.pause(done);
+        return done.size() < ends.size();
+    }
+
+    private static void requireProgress(long lastProgressNs) {
+        if (System.nanoTime() - lastProgressNs > STALL_TIMEOUT.toNanos()) {
+            throw new OperatorException(
+                    "the export stalled before the end of the log; check that all partitions are"
+                        + " online");
+        }
+    }
+
+    private Map<String, List<Long>> byTopic() {
+        Map<String, List<Long>> ends = new TreeMap<>();
+        next.keySet().stream()
+                .sorted((a, b) -> Integer.compare(a.partition(), b.partition()))
+                .forEach(partition ->
+                        ends.computeIfAbsent(partition.topic(), _ -> new ArrayList<>())
+                                .add(next.getOrDefault(partition, 0L)));
+        return ends;
+    }
+
+    private static LoggedRecord logged(ConsumerRecord<byte[], byte[]> record) {
+        return new LoggedRecord(
+                record.topic(),
+                record.partition(),
+                record.offset(),
+                record.timestamp(),
+                bytes(record.key()),
+                bytes(record.value()),
+                Arrays.stream(record.headers().toArray())
+                        .map(header -> new LoggedHeader(header.key(), bytes(header.value())))
+                        .toList());
+    }
+
+    private static @Nullable Bytes bytes(byte @Nullable [] content) {
+        return content == null ? null : Bytes.copyOf(content);
+    }
+
+    @Override
+    public void close() {
+        KafkaAccess.closeQuickly(consumer);
+        admin.close(Duration.ofSeconds(1));
+    }
+
+    private static KafkaConsumer<byte[], byte[]> consumer(KafkaAccess kafka) {
+        return kafka.reader(
+                Map.of(
+                        "auto.offset.reset",
+                        "none",
+                        "max.poll.records",
+                        10_000,
+                        "fetch.max.bytes",
+                        FETCH_BYTES_MAX,
+                        "max.partition.fetch.bytes",
+                        FETCH_BYTES_MAX / 4));
+    }
+}

@@ -1,0 +1,171 @@
+package io.cyxcloud.server.logcopy;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.ContainerFile;
+import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.logcopy.core.ExportManifest;
+import io.cyxcloud.shardstore.hash.Blake3;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * The hash-linked manifests of an export. Each step is verified when it is read. Not thread-safe.
+ */
+public final class ManifestChain {
+    private static final ObjectMapper JSON =
+            new ObjectMapper()
+                    .enable(SerializationFeature.INDENT_OUTPUT)
+                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.forEvents(LoggedRecord.class);
+
+    /**
+     * A manifest and its digest.
+     *
+     * @param digest the BLAKE3 of the manifest file, in hex
+     */
+    public record Link(ExportManifest manifest, String digest) {}
+
+    private final Archive archive;
+
+    public ManifestChain(Archive archive) {
+        this.archive = archive;
+    }
+
+    /** Finds the last step with a binary search, which takes at most a few dozen lookups. */
+    public Optional<Link> last() throws IOException {
+        long existing = 0;
+        long missing = 1;
+        while (exists(missing)) {
+            existing = missing;
+            missing *= 2;
+        }
+        while (missing - existing > 1) {
+            long middle = (existing + missing) >>> 1;
+            if (exists(middle)) {
+                existing = middle;
+            } else {
+                missing = middle;
+            }
+        }
+        return existing == 0 ? Optional.empty() : Optional.of(read(existing));
+    }
+
+    /**
+     * Returns the last consistent step, at which an import stops.
+     *
+     * @throws OperatorException if there is none
+     */
+    public ExportManifest lastConsistent() throws IOException {
+        Link last =
+                last().orElseThrow(() -> new OperatorException("there is no export in " + archive));
+        while (!last.manifest().whole()) {
+            if (last.manifest().number() == 1) {
+                throw new OperatorException(archive + ": the first export never completed");
+            }
+            last = read(last.manifest().number() - 1);
+        }
+        return last.manifest();
+    }
+
+    /**
+     * Reads all steps up to the given one, in order.
+     *
+     * @param sink receives each manifest and its records
+     * @throws OperatorException if a step is missing, damaged, or from another export
+     */
+    public void scan(ExportManifest last, BiConsumer<ExportManifest, List<LoggedRecord>> sink)
+            throws IOException {
+        String previous = "";
+        for (long number = 1; number <= last.number(); number++) {
+            Link link = read(number);
+            if (!link.manifest().previous().equals(previous)) {
+                throw new OperatorException(
+                        "%s does not follow the previous manifest: one of them belongs to another export"
+                                .formatted(ExportManifest.manifestName(number)));
+            }
+            previous = link.digest();
+            sink.accept(link.manifest(), records(link.manifest()));
+        }
+    }
+
+    /**
+     * Reads a step's manifest.
+     *
+     * @throws OperatorException if it is missing, damaged, or in an unsupported format
+     */
+    public Link read(long number) throws IOException {
+        String name = ExportManifest.manifestName(number);
+        byte[] content =
+                archive.find(name)
+                        .orElseThrow(() -> new OperatorException(name + " is missing: " + archive));
+        try {
+            ExportManifest manifest = JSON.readValue(content, ExportManifest.class);
+            if (manifest.format() != ExportManifest.FORMAT || manifest.number() != number) {
+                throw new OperatorException(
+                        "%s has format %d and step %d, expected format %d and step %d"
+                                .formatted(
+                                        name,
+                                        manifest.format(),
+                                        manifest.number(),
+                                        ExportManifest.FORMAT,
+                                        number));
+            }
+            return new Link(manifest, digest(content));
+        } catch (JsonProcessingException e) {
+            throw new OperatorException(name + " is damaged: " + e.getOriginalMessage(), e);
+        }
+    }
+
+    private List<LoggedRecord> records(ExportManifest manifest) throws IOException {
+        byte[] content =
+                archive.find(manifest.file())
+                        .orElseThrow(() ->
+                                new OperatorException(manifest.file() + " is missing: " + archive));
+        if (!digest(content).equals(manifest.blake3())) {
+            throw new OperatorException(
+                    manifest.file() + " is damaged: its digest does not match the manifest");
+        }
+        List<LoggedRecord> records = new ArrayList<>();
+        ContainerFile.read(content, CODEC, records::add);
+        return records;
+    }
+
+    /**
+     * Appends a manifest. Its records file must already be written.
+     *
+     * @throws OperatorException if another export has written the same step
+     */
+    public Link add(ExportManifest manifest) throws IOException {
+        byte[] content = JSON.writeValueAsBytes(manifest);
+        String name = ExportManifest.manifestName(manifest.number());
+        // an existing manifest may be our own, from an attempt whose response was lost
+        if (!archive.create(name, content)
+                && !archive.find(name)
+                        .filter(existing -> Arrays.equals(existing, content))
+                        .isPresent()) {
+            throw new OperatorException(
+                    archive + ": another export writes to this location; stop one of them");
+        }
+        return new Link(manifest, digest(content));
+    }
+
+    static String digest(byte[] content) {
+        return Blake3.hash(content).toHex();
+    }
+
+    private boolean exists(long number) throws IOException {
+        return archive.find(ExportManifest.manifestName(number)).isPresent();
+    }
+}

@@ -1,0 +1,167 @@
+package io.cyxcloud.server.metrics;
+
+import io.cyxcloud.events.integrity.AlertKind;
+import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.server.status.core.ClusterStatus;
+import io.cyxcloud.server.status.core.HealthVerdict;
+import io.cyxcloud.server.status.core.NodeStatus;
+import io.cyxcloud.server.status.core.RedundancySummary;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.MultiGauge.Row;
+import io.micrometer.core.instrument.Tags;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * Cluster-wide metrics, published by the process that polls the cluster for the console. Unknown
+ * values are omitted rather than reported stale.
+ */
+public final class ClusterMeters {
+    private final MultiGauge chunks;
+    private final MultiGauge nodes;
+    private final MultiGauge nodeUsed;
+    private final MultiGauge nodeCapacity;
+    private volatile HealthVerdict.State state = HealthVerdict.State.UNAVAILABLE;
+    private volatile @Nullable ClusterStatus latest;
+
+    public ClusterMeters(MeterGroup group) {
+        group.gauge(
+                "cyxcloud.cluster.state",
+                "Cluster state as in 'cyxcloud status'. 0: healthy, 1: degraded, 2: unavailable",
+                Tags.empty(),
+                () -> state.exitStatus());
+        this.chunks =
+                group.multiGauge(
+                        "cyxcloud.cluster.chunks",
+                        "Chunks by storage class, available shards and state");
+        this.nodes = group.multiGauge("cyxcloud.cluster.nodes", "Nodes by health");
+        this.nodeUsed = group.multiGauge("cyxcloud.cluster.node.used.bytes", "Bytes on each node");
+        this.nodeCapacity =
+                group.multiGauge(
+                        "cyxcloud.cluster.node.capacity.bytes", "Bytes each node may store");
+        for (AlertKind kind : AlertKind.values()) {
+            group.gauge(
+                    "cyxcloud.cluster.alerts",
+                    "Active alerts by kind; 'cyxcloud status' shows their messages",
+                    Tags.of("kind", MeterGroup.labelValue(kind)),
+                    () -> alertCount(kind));
+        }
+        gauge(
+                group,
+                "repairs",
+                "Chunks being repaired or moved, according to the log",
+                status -> status.repairs().size());
+        gauge(
+                group,
+                "objects",
+                "Number of current object versions",
+                status ->
+                        status.stored() == null
+                                ? Double.NaN
+                                : (double) status.stored().objectCount());
+        gauge(
+                group,
+                "stored.bytes",
+                "Logical size of all objects in bytes",
+                status ->
+                        status.stored() == null
+                                ? Double.NaN
+                                : (double) status.stored().sizeBytes());
+    }
+
+    /** Updates the metrics from a status poll. */
+    public void update(ClusterStatus status) {
+        latest = status;
+        state = status.verdict().state();
+        RedundancySummary redundancy = status.redundancy();
+        chunks.register(redundancy == null ? List.of() : rows(redundancy), true);
+        List<Row<?>> health = new ArrayList<>();
+        for (NodeHealth one : NodeHealth.values()) {
+            long count = status.nodes().stream().filter(n -> n.info().health() == one).count();
+            health.add(Row.of(Tags.of("health", MeterGroup.labelValue(one)), count));
+        }
+        nodes.register(health, true);
+        nodeUsed.register(nodeRows(status, NodeStatus::usedBytes), true);
+        nodeCapacity.register(nodeRows(status, NodeStatus::capacityBytes), true);
+    }
+
+    /** Clears the metrics after a failed poll. */
+    public void clear() {
+        latest = null;
+        state = HealthVerdict.State.UNAVAILABLE;
+        for (MultiGauge table : List.of(chunks, nodes, nodeUsed, nodeCapacity)) {
+            table.register(List.of(), true);
+        }
+    }
+
+    private double alertCount(AlertKind kind) {
+        ClusterStatus status = latest;
+        return status == null
+                ? Double.NaN
+                : (double) status.alerts().stream().filter(alert -> alert.kind() == kind).count();
+    }
+
+    private void gauge(
+            MeterGroup group,
+            String name,
+            String description,
+            ToDoubleFunction<ClusterStatus> value) {
+        group.gauge(
+                "cyxcloud.cluster." + name,
+                description,
+                Tags.empty(),
+                () -> {
+                    ClusterStatus status = latest;
+                    return status == null ? Double.NaN : value.applyAsDouble(status);
+                });
+    }
+
+    private static List<Row<?>> nodeRows(ClusterStatus status, ToDoubleFunction<NodeStatus> value) {
+        return status.nodes().stream()
+                .filter(node -> node.heartbeat() != null)
+                .<Row<?>>map(node ->
+                        Row.of(
+                                Tags.of("node", node.info().id().value()),
+                                value.applyAsDouble(node)))
+                .toList();
+    }
+
+    private static List<Row<?>> rows(RedundancySummary redundancy) {
+        Map<Tags, Long> counts = new LinkedHashMap<>();
+        for (RedundancySummary.ClassLevels one : redundancy.classes()) {
+            for (ChunkCount level : one.levels()) {
+                Tags tags =
+                        Tags.of(
+                                "class",
+                                level.storageClass(),
+                                "left",
+                                String.valueOf(level.availableCount()),
+                                "state",
+                                state(level));
+                counts.merge(tags, level.chunkCount(), Long::sum);
+            }
+        }
+        return counts.entrySet().stream()
+                .<Row<?>>map(one -> Row.of(one.getKey(), one.getValue()))
+                .toList();
+    }
+
+    private static String state(ChunkCount level) {
+        if (level.availableCount() == level.shardCount()) {
+            return "whole";
+        }
+        if (level.settling()) {
+            return "settling";
+        }
+        return level.lossesSurvived() > 0
+                ? "degraded"
+                : level.lossesSurvived() == 0 ? "critical" : "lost";
+    }
+}

@@ -1,0 +1,80 @@
+package io.cyxcloud.server.metrics;
+
+import io.cyxcloud.events.query.MetadataQuery;
+import io.cyxcloud.placement.query.QueryListener;
+import io.cyxcloud.placement.service.PartitionProgress;
+import io.cyxcloud.placement.service.PlacementService;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Records a metadata instance's query latency and the progress of its folds. */
+public final class PlacementMeters implements QueryListener {
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(1);
+
+    private record QueryLabels(Class<?> query, Outcome outcome) {}
+
+    private final MeterFamily<QueryLabels, Timer> queries;
+
+    public PlacementMeters(MeterGroup group) {
+        this.queries =
+                new MeterFamily<>(answered ->
+                        group.timer(
+                                "cyxcloud.metadata.queries",
+                                "Metadata query latency, including the wait for the fold to catch"
+                                    + " up with the log",
+                                Tags.of(
+                                        "question",
+                                        answered.query.getSimpleName(),
+                                        "outcome",
+                                        MeterGroup.labelValue(answered.outcome))));
+    }
+
+    /**
+     * Registers the offset and lag of each partition of a running instance. Close the group before
+     * the instance.
+     */
+    public static void watch(MeterGroup group, PlacementService service) {
+        MultiGauge applied =
+                group.multiGauge(
+                        "cyxcloud.metadata.applied.offset",
+                        "Last applied offset of each partition that this instance serves");
+        MultiGauge lag =
+                group.multiGauge(
+                        "cyxcloud.metadata.behind.records",
+                        "Records in the log that the partition has not yet applied");
+        group.beforeScrape(() -> {
+            List<PartitionProgress> progress = service.progress(PROGRESS_TIMEOUT);
+            applied.register(
+                    progress.stream()
+                            .map(partition ->
+                                    MultiGauge.Row.of(tags(partition), partition.appliedOffset()))
+                            .toList(),
+                    true);
+            lag.register(
+                    progress.stream()
+                            .map(partition ->
+                                    MultiGauge.Row.of(tags(partition), partition.lagRecords()))
+                            .toList(),
+                    true);
+        });
+    }
+
+    @Override
+    public void onQueryCompleted(
+            Class<? extends MetadataQuery> query, Outcome outcome, long durationNs) {
+        queries.of(new QueryLabels(query, outcome)).record(durationNs, TimeUnit.NANOSECONDS);
+    }
+
+    private static Tags tags(PartitionProgress partition) {
+        return Tags.of(
+                "table",
+                MeterGroup.labelValue(partition.table()),
+                "partition",
+                String.valueOf(partition.partition()));
+    }
+}

@@ -1,0 +1,75 @@
+package io.cyxcloud.server.metrics;
+
+import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
+import io.cyxcloud.repair.agent.RepairListener;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Records the shards that a repair agent rebuilds and moves. */
+public final class RepairMeters implements RepairListener {
+    private record ShardLabels(Task task, Result result) {}
+
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final Timer chunks;
+    private final MeterFamily<ShardLabels, Counter> shards;
+    private final MeterFamily<Task, Counter> written;
+
+    public RepairMeters(MeterGroup group) {
+        group.gauge(
+                "cyxcloud.repair.under.way",
+                "Chunks that this agent is currently repairing or moving",
+                Tags.empty(),
+                inFlight::get);
+        this.chunks =
+                group.timer(
+                        "cyxcloud.repair.chunks",
+                        "Duration of chunk repairs and moves, regardless of outcome",
+                        Tags.empty());
+        this.shards =
+                new MeterFamily<>(ended ->
+                        group.counter(
+                                "cyxcloud.repair.shards",
+                                "Shard rebuilds and moves, by outcome",
+                                Tags.of(
+                                        "task",
+                                        MeterGroup.labelValue(ended.task),
+                                        "outcome",
+                                        MeterGroup.labelValue(ended.result))));
+        this.written =
+                new MeterFamily<>(task ->
+                        group.byteCounter(
+                                "cyxcloud.repair.written",
+                                "Shard bytes written by rebuilds and moves",
+                                Tags.of("task", MeterGroup.labelValue(task))));
+        for (Task task :
+                Task
+                        .values()) { // Register the series early so that they report 0 instead of
+                                     // being absent.
+            var _ = written.of(task);
+            for (Result result : Result.values()) {
+                var _ = shards.of(new ShardLabels(task, result));
+            }
+        }
+    }
+
+    @Override
+    public void onStarted(RepairScheduled command) {
+        inFlight.incrementAndGet();
+    }
+
+    @Override
+    public void onFinished(long durationNs) {
+        inFlight.decrementAndGet();
+        chunks.record(durationNs, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void onShardResult(Task task, Result result, long sizeBytes) {
+        shards.of(new ShardLabels(task, result)).increment();
+        written.of(task).increment((double) sizeBytes);
+    }
+}

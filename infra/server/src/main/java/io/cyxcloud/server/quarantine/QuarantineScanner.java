@@ -1,0 +1,244 @@
+package io.cyxcloud.server.quarantine;
+
+import io.cyxcloud.events.codec.Decoded;
+import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.log.GroupConsumer;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.RestartBackoff;
+import io.cyxcloud.events.quarantine.QuarantineEvent;
+import io.cyxcloud.events.quarantine.QuarantineEvent.NewerRecordFound;
+import io.cyxcloud.events.quarantine.QuarantineEvent.NewerRecordPassed;
+import io.cyxcloud.events.quarantine.QuarantineEvent.RecordsQuarantined;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.server.quarantine.core.Quarantine;
+
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Reads every topic and reports foreign and newer records to {@code cyx.quarantine}.
+ *
+ * <p>The scanner only reports. Each consumer skips foreign records by itself, with the same {@link
+ * RecordDecoder}, so no state depends on how far the scanner has come. The metadata instances share
+ * the partitions as one consumer group. A record is reported before its offset is committed.
+ *
+ * <p>At a record of newer software the scanner stops reading that partition, as a fold does. The
+ * upgraded scanner resumes there and clears the alert.
+ *
+ * <p>One thread scans; any thread may close.
+ */
+public final class QuarantineScanner implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(QuarantineScanner.class);
+    private static final String GROUP = "cyx-quarantine";
+
+    /** No request waits for the scanner, so it fetches rarely and in large batches. */
+    private static final Duration FETCH_WAIT = Duration.ofSeconds(2);
+
+    private static final int FETCH_BYTES_MIN = 1 << 20;
+    private static final int FETCH_BYTES_MAX = 4 << 20;
+    private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** A reason may quote the foreign record, which can be large. */
+    private static final int REASON_CHARS_MAX = 200;
+
+    private final KafkaAccess kafka;
+    private final EventLog log;
+    private final RestartBackoff backoff = new RestartBackoff("the quarantine scanner");
+    private final Thread thread;
+    private volatile boolean closed;
+    private volatile @Nullable KafkaConsumer<byte[], byte[]> current;
+
+    /**
+     * Starts scanning.
+     *
+     * @param log not closed with the scanner
+     */
+    public QuarantineScanner(KafkaAccess kafka, EventLog log) {
+        this.kafka = kafka;
+        this.log = log;
+        this.thread = Thread.ofPlatform().daemon().name("quarantine-scanner").start(this::run);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        backoff.close();
+        KafkaConsumer<byte[], byte[]> consumer = current;
+        if (consumer != null) {
+            consumer.wakeup();
+        }
+        try {
+            if (!thread.join(CLOSE_TIMEOUT)) {
+                thread.interrupt();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void run() {
+        while (!closed) {
+            try (Scan scan = new Scan()) {
+                scan.run();
+            } catch (RuntimeException e) {
+                if (!closed) {
+                    backoff.backoff(e);
+                }
+            }
+        }
+    }
+
+    private static String printable(String reason) {
+        String text = reason.replaceAll("\\p{C}", "?");
+        return text.length() <= REASON_CHARS_MAX
+                ? text
+                : text.substring(0, REASON_CHARS_MAX) + "...";
+    }
+
+    /** One consumer's lifetime. After a fault, a new scan resumes at the committed offsets. */
+    private final class Scan implements ConsumerRebalanceListener, AutoCloseable {
+        private final Map<String, RecordDecoder<?>> decoders = new HashMap<>();
+
+        /** The offset of the newer record that was reported for a partition. */
+        private final Map<TopicPartition, Long> blocked = new HashMap<>();
+
+        private final KafkaConsumer<byte[], byte[]> consumer =
+                GroupConsumer.open(
+                        kafka,
+                        GROUP,
+                        Map.of(
+                                "fetch.min.bytes", FETCH_BYTES_MIN,
+                                "fetch.max.bytes", FETCH_BYTES_MAX,
+                                "fetch.max.wait.ms", (int) FETCH_WAIT.toMillis()));
+
+        private boolean reassigned;
+
+        void run() {
+            current = consumer;
+            for (Topic<?> topic : Topics.ALL) {
+                decoders.put(
+                        topic.name(), RecordDecoder.strict(topic, () -> log.partitionCount(topic)));
+            }
+            consumer.subscribe(decoders.keySet(), this);
+            long committedNs = System.nanoTime();
+            while (!closed) {
+                ConsumerRecords<byte[], byte[]> records = consumer.poll(FETCH_WAIT);
+                if (reassigned) {
+                    reassigned = false;
+                    loadBlocked();
+                }
+                List<QuarantineEvent> events = new ArrayList<>();
+                records.partitions().forEach(p -> scan(p, records.records(p), events));
+                report(events);
+                if (System.nanoTime() - committedNs > COMMIT_INTERVAL.toNanos()) {
+                    consumer.commitAsync();
+                    committedNs = System.nanoTime();
+                }
+            }
+        }
+
+        private void loadBlocked() {
+            blocked.clear();
+            try (QuarantineLog reported = new QuarantineLog(kafka)) {
+                Quarantine state = reported.read();
+                for (TopicPartition partition : consumer.assignment()) {
+                    state.blocking(partition.topic(), partition.partition())
+                            .ifPresent(found -> blocked.put(partition, found.offset()));
+                }
+            }
+        }
+
+        private void scan(
+                TopicPartition partition,
+                List<ConsumerRecord<byte[], byte[]>> records,
+                List<QuarantineEvent> events) {
+            RecordDecoder<?> decoder = Objects.requireNonNull(decoders.get(partition.topic()));
+            for (ConsumerRecord<byte[], byte[]> record : records) {
+                Decoded<?> decoded = decoder.classify(record);
+                long offset = record.offset();
+                if (decoded instanceof Decoded.Newer<?> newer) {
+                    consumer.seek(partition, offset);
+                    consumer.pause(List.of(partition));
+                    blocked.put(partition, offset);
+                    events.add(
+                            new NewerRecordFound(
+                                    record.topic(),
+                                    record.partition(),
+                                    offset,
+                                    printable(newer.reason())));
+                    return;
+                }
+                if (offset >= blocked.getOrDefault(partition, Long.MAX_VALUE)) {
+                    blocked.remove(partition);
+                    events.add(new NewerRecordPassed(record.topic(), record.partition()));
+                }
+                if (decoded instanceof Decoded.Foreign<?> foreign) {
+                    add(record, printable(foreign.reason()), events);
+                }
+            }
+        }
+
+        /** Extends the last run if the record continues it, so that a flood takes few events. */
+        private static void add(
+                ConsumerRecord<byte[], byte[]> record,
+                String reason,
+                List<QuarantineEvent> events) {
+            long first = record.offset();
+            if (!events.isEmpty()
+                    && events.getLast() instanceof RecordsQuarantined run
+                    && run.topic().equals(record.topic())
+                    && run.partition() == record.partition()
+                    && run.lastOffset() + 1 == record.offset()
+                    && run.reason().equals(reason)) {
+                first = run.firstOffset();
+                events.removeLast();
+            }
+            events.add(
+                    new RecordsQuarantined(
+                            record.topic(), record.partition(), first, record.offset(), reason));
+        }
+
+        private void report(List<QuarantineEvent> events) {
+            if (events.isEmpty()) {
+                return;
+            }
+            LOG.warn("{} quarantine events, the first is {}", events.size(), events.getFirst());
+            events.stream()
+                    .map(event -> QuarantineLog.append(log, event))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            consumer.commitAsync();
+        }
+
+        @Override
+        public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+            reassigned = true;
+        }
+
+        @Override
+        public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
+
+        @Override
+        public void close() {
+            GroupConsumer.leave(consumer);
+        }
+    }
+}

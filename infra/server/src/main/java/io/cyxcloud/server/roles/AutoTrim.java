@@ -1,0 +1,83 @@
+package io.cyxcloud.server.roles;
+
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.placement.client.HistoryTrim;
+import io.cyxcloud.server.status.NodeSpaceReader;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Implements {@code placement.autoTrimPercent}. While the nodes are nearly full, it appends the
+ * same command as {@code cyxcloud history trim}. Every placement instance runs it, because
+ * duplicate trims are harmless. Runs on its own thread.
+ */
+final class AutoTrim implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AutoTrim.class);
+    private static final Duration PERIOD = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+    private final KafkaAccess kafka;
+    private final CommandLog log;
+    private final int percent;
+    private final Duration keep;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Thread thread;
+
+    AutoTrim(KafkaAccess kafka, CommandLog log, int percent, Duration keep) {
+        this.kafka = kafka;
+        this.log = log;
+        this.percent = percent;
+        this.keep = keep;
+        this.thread = Thread.ofPlatform().daemon().name("auto-trim").start(this::run);
+    }
+
+    private void run() {
+        do {
+            try (NodeSpaceReader space = new NodeSpaceReader(kafka)) {
+                follow(space);
+            } catch (RuntimeException e) {
+                LOG.warn("automatic history trim failed, retrying: {}", e.toString());
+            }
+        } while (awaitNextCheck());
+    }
+
+    private void follow(NodeSpaceReader space) {
+        boolean trimming = false;
+        do {
+            boolean before = trimming;
+            trimming = space.read().isUnderPressure(percent);
+            if (trimming && !before) {
+                LOG.warn("nodes are {}% full: trimming history to {} s", percent, keep.toSeconds());
+            }
+            if (trimming) {
+                HistoryTrim.append(log, keep, "placement.autoTrimPercent=" + percent);
+            }
+        } while (awaitNextCheck());
+    }
+
+    /** Returns false once closed. */
+    private boolean awaitNextCheck() {
+        try {
+            return !closed.await(PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        try {
+            var _ = thread.join(STOP_TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,345 @@
+package io.cyxcloud.server.roles;
+
+import io.cyxcloud.events.access.AccessRecord;
+import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.ingest.DataPath;
+import io.cyxcloud.ingest.api.IngestConfig;
+import io.cyxcloud.ingest.core.ChunkPlan;
+import io.cyxcloud.ingest.core.ChunkSizing;
+import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.ingest.keys.SecretCipher;
+import io.cyxcloud.ingest.shards.DataPathLog;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.placement.client.IdentityClient;
+import io.cyxcloud.s3.S3Gateway;
+import io.cyxcloud.s3.acl.core.Ownership;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.iam.ClusterIamDirectory;
+import io.cyxcloud.s3.iam.WebIdentities;
+import io.cyxcloud.s3.identity.IdentityFollower;
+import io.cyxcloud.s3.identity.UserCredentials;
+import io.cyxcloud.s3.inventory.InventoryDelivery;
+import io.cyxcloud.s3.logging.AccessLog;
+import io.cyxcloud.s3.logging.LogDelivery;
+import io.cyxcloud.s3.protocol.core.Addressing;
+import io.cyxcloud.s3.protocol.core.Regions;
+import io.cyxcloud.s3.request.RequestListener;
+import io.cyxcloud.server.broker.BrokerDiskGate;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.config.sections.KeySection;
+import io.cyxcloud.server.config.sections.RegionSection;
+import io.cyxcloud.server.config.sections.TlsSection;
+import io.cyxcloud.server.context.CloseableStack;
+import io.cyxcloud.server.context.NetSection;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.metrics.GatewayMeters;
+import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.server.process.LogSetup;
+import io.cyxcloud.server.process.StartupWatch;
+import io.cyxcloud.server.wiring.PlacedChunkDirectory;
+import io.cyxcloud.shardstore.client.ShardClient;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Starts the S3 gateway. */
+final class GatewayRole {
+    private static final Logger LOG = LoggerFactory.getLogger(GatewayRole.class);
+
+    /** An invalid bucket name, looked up to check that the metadata service responds. */
+    private static final String PROBE_BUCKET = "-";
+
+    private static final Duration IDENTITIES_DEADLINE = Duration.ofSeconds(10);
+
+    /** The initial chunk size for a stream of unknown length. */
+    private static final int UNKNOWN_LENGTH_CHUNK_BYTES = 4 << 20;
+
+    private GatewayRole() {}
+
+    static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
+        CloseableStack parts = new CloseableStack();
+        try {
+            S3Gateway listening =
+                    listen(
+                            config,
+                            RootCredentials.read(config.gateway().credentials()),
+                            KeySection.open(config.ingest()),
+                            context,
+                            parts);
+            if (config.gateway().accessLog()) {
+                parts.add(
+                        new LogDelivery(
+                                context.kafka(),
+                                listening.logObjects(),
+                                config.gateway().bucketLogEvery()));
+            }
+            parts.add(new InventoryDelivery(context.kafka(), listening.inventoryObjects()));
+            Metadata metadata = context.metadata(config);
+            parts.add(
+                    context.healthChecks()
+                            .register(
+                                    RoleKind.GATEWAY.command(), () -> readinessProblem(metadata)));
+            return parts;
+        } catch (
+                UncheckedIOException
+                        e) { // The message identifies the listen address or TLS file at fault.
+            parts.close();
+            throw new OperatorException(String.valueOf(e.getMessage()), e);
+        } catch (IOException | RuntimeException e) {
+            parts.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Starts a gateway that serves requests but runs no background deliveries.
+     *
+     * @param parts collects the resources to close, even if this method fails
+     */
+    static S3Gateway listen(
+            CyxConfig config,
+            RootCredentials root,
+            KeyRing keys,
+            ProcessContext context,
+            CloseableStack parts)
+            throws IOException {
+        GatewayConfig gateway = gateway(config, root);
+        ShardClient nodes = parts.add(NetSection.client(config, context));
+        Metadata metadata = context.metadata(config);
+        awaitMetadata(metadata, context.startup());
+        BrokerDiskGate gate = parts.add(new BrokerDiskGate(config.kafka()));
+        DataPath path =
+                new DataPath(
+                        ingest(config.ingest()),
+                        new PlacedChunkDirectory(context.cluster(), metadata, gate::admit),
+                        parts.add(UnreachableNodeReporter.wrap(nodes, context, RoleKind.GATEWAY)),
+                        keys,
+                        DataPathLog.of(context.foregroundLog()),
+                        "gateway-" + gateway.port());
+        SecretCipher secrets = new SecretCipher(keys);
+        UserCredentials credentials = new UserCredentials(gateway.root(), secrets);
+        IdentityClient identities =
+                parts.add(
+                        IdentityClient.connect(
+                                ProcessContext.instances(config),
+                                TlsSection.files(config.tls()),
+                                context.foregroundLog(),
+                                IDENTITIES_DEADLINE));
+        parts.add(new IdentityFollower(context.kafka(), credentials));
+        GatewayMeters meters = new GatewayMeters(parts.add(context.meters()));
+        RequestListener listener =
+                context.traces()
+                        .ofGateway(
+                                withRequestIdMdc(listener(config, context, meters, gate, parts)));
+        S3Gateway listening =
+                parts.add(
+                        S3Gateway.start(
+                                gateway,
+                                credentials,
+                                metadata,
+                                path.writer(),
+                                path.reader(),
+                                path.inlineBodies(),
+                                listener,
+                                new ClusterIamDirectory(
+                                        identities, secrets, webIdentities(config.gateway()))));
+        GatewayMeters.watch(parts.add(context.meters()), listening);
+        GatewayMeters.watch(parts.add(context.meters()), path);
+        return listening;
+    }
+
+    /** Adds the request id to the MDC of the request's thread when logs are JSON. */
+    private static RequestListener withRequestIdMdc(RequestListener next) {
+        if (!LogSetup.isJson()) {
+            return next;
+        }
+        return new RequestListener() {
+            @Override
+            public void onStarted(String requestId) {
+                MDC.put("request", requestId);
+                next.onStarted(requestId);
+            }
+
+            @Override
+            public void onCompleted(AccessRecord request) {
+                next.onCompleted(request);
+                MDC.remove("request");
+            }
+        };
+    }
+
+    /** Returns a listener that records metrics and, if enabled, the access log. */
+    private static RequestListener listener(
+            CyxConfig config,
+            ProcessContext context,
+            GatewayMeters meters,
+            BrokerDiskGate gate,
+            CloseableStack parts) {
+        if (!config.gateway().accessLog()) {
+            return meters;
+        }
+        AccessLog accessLog =
+                parts.add(
+                        AccessLog.of(
+                                parts.add(
+                                        new EventLog(
+                                                context.kafka(),
+                                                "cyxcloud-access",
+                                                AccessLog.LIMITS))));
+        GatewayMeters.watch(parts.add(context.meters()), accessLog);
+        return request -> {
+            meters.onCompleted(request);
+            if (gate.isFull()) {
+                accessLog.drop(); // reads must not use up the space that deletes need
+            } else {
+                accessLog.onCompleted(request);
+            }
+        };
+    }
+
+    /** Checks the metadata service, without which almost every request fails with 503. */
+    private static Optional<String> readinessProblem(Metadata metadata) {
+        try {
+            var _ = metadata.bucket(PROBE_BUCKET);
+            return Optional.empty();
+        } catch (MetadataUnavailableException e) {
+            return Optional.of("metadata service is unavailable: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Waits for the metadata service, so that the gateway can serve requests as soon as it listens.
+     */
+    private static void awaitMetadata(Metadata metadata, StartupWatch startup)
+            throws InterruptedIOException {
+        try {
+            startup.await(() -> {
+                Optional<String> readinessProblem = readinessProblem(metadata);
+                readinessProblem.ifPresent(why -> LOG.info("waiting: {}", why));
+                return readinessProblem.map(
+                        _ -> "metadata service is unavailable (placement.query)");
+            });
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for metadata");
+        }
+    }
+
+    private static GatewayConfig gateway(CyxConfig config, RootCredentials root) {
+        GatewayConfig defaults =
+                GatewayConfig.of(
+                        config.gateway().host(),
+                        config.gateway().port(),
+                        Credential.root(
+                                root.accessKey(), root.secret(), RootCredentials.OWNER_ID, "root"));
+        return new GatewayConfig(
+                defaults.host(),
+                defaults.port(),
+                new Regions(config.gateway().region(), RegionSection.datacenters(config.cluster())),
+                new Addressing(config.gateway().domains(), config.gateway().websiteDomains()),
+                defaults.root(),
+                ownership(config.gateway().ownership()),
+                config.ingest().inlineSizeMax().toInt(),
+                defaults.headerBytesMax(),
+                defaults.connectionsMax(),
+                defaults.requestsInFlightMax(),
+                config.gateway().requestsPerSecondMax(),
+                config.gateway().requestsPerKeyMax(),
+                defaults.headerTimeoutMs(),
+                defaults.idleTimeoutMs(),
+                defaults.bodyTimeoutMs(),
+                defaults.shutdownTimeoutMs(),
+                tls(config.gateway()),
+                config.gateway().customerKeysInClear(),
+                config.placement().lifecycleDay().toMillis(),
+                NotificationsRole.targets(config.notifications()).keySet(),
+                config.gateway().bucketsPerUserMax());
+    }
+
+    private static WebIdentities webIdentities(CyxConfig.Gateway config) {
+        Map<String, List<String>> audiences = new TreeMap<>();
+        config.tokenIssuers()
+                .forEach((url, text) -> audiences.put(url, List.of(text.strip().split("\\s+"))));
+        try {
+            return new WebIdentities(audiences);
+        } catch (IllegalArgumentException e) {
+            throw new OperatorException("gateway.tokenIssuers: " + e.getMessage(), e);
+        }
+    }
+
+    private static GatewayConfig.@Nullable Tls tls(CyxConfig.Gateway config) {
+        if (config.tlsCertificate().isEmpty() && config.tlsKey().isEmpty()) {
+            return null;
+        }
+        if (config.tlsCertificate().isEmpty() || config.tlsKey().isEmpty()) {
+            throw new OperatorException(
+                    "set both gateway.tlsCertificate and gateway.tlsKey for TLS, or neither for"
+                        + " plain HTTP");
+        }
+        return new GatewayConfig.Tls(Path.of(config.tlsCertificate()), Path.of(config.tlsKey()));
+    }
+
+    private static Ownership ownership(String name) {
+        Ownership ownership = Ownership.of(name);
+        if (ownership == null) {
+            throw new IllegalArgumentException(
+                    "gateway.ownership %s: expected BucketOwnerEnforced, BucketOwnerPreferred or"
+                                    .formatted(name)
+                            + " ObjectWriter");
+        }
+        return ownership;
+    }
+
+    private static ChunkSizing chunkSizing(CyxConfig.Ingest config) {
+        if (config.chunkSize().bytes() > 0) {
+            return new ChunkSizing.Fixed(config.chunkSize().toInt());
+        }
+        long largest = config.bytesInFlightMax().bytes() / IngestConfig.CHUNKS_IN_MEMORY_MIN;
+        return new ChunkSizing.BandwidthDelay(
+                config.bandwidth().bytes(),
+                Math.toIntExact(config.latency().toMillis()),
+                config.chunkSizeMin().toInt(),
+                (int)
+                        Math.min(
+                                ChunkPlan.CHUNK_SIZE_BYTES_MAX,
+                                largest - largest % ChunkPlan.SEGMENT_BYTES),
+                UNKNOWN_LENGTH_CHUNK_BYTES);
+    }
+
+    private static int cores(CyxConfig.Ingest config) {
+        return config.cores() > 0 ? config.cores() : Runtime.getRuntime().availableProcessors();
+    }
+
+    private static IngestConfig ingest(CyxConfig.Ingest config) {
+        IngestConfig defaults = IngestConfig.DEFAULT;
+        try {
+            return new IngestConfig(
+                    chunkSizing(config),
+                    config.inlineSizeMax().toInt(),
+                    config.bytesInFlightMax().bytes(),
+                    defaults.chunksInFlightMax(),
+                    cores(config),
+                    defaults.admissionTimeoutMs(),
+                    defaults.hedgeDelayMinMs(),
+                    defaults.hedgeDelayMaxMs(),
+                    config.lease().toMillis());
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw new OperatorException("ingest: " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.cyxcloud.server.roles;
+
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.config.sections.TlsSection;
+import io.cyxcloud.server.context.CloseableStack;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.logcopy.LogCopy;
+import io.cyxcloud.server.metrics.NodeMeters;
+import io.cyxcloud.server.wiring.MetadataShardSource;
+import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
+import io.cyxcloud.shardstore.engine.api.EngineConfig;
+import io.cyxcloud.shardstore.engine.api.EngineHealth;
+import io.cyxcloud.shardstore.kafka.EventLogShardSink;
+import io.cyxcloud.shardstore.node.StorageNode;
+import io.cyxcloud.shardstore.node.StorageNodeConfig;
+import io.cyxcloud.shardstore.node.StorageNodeLimits;
+import io.cyxcloud.shardstore.reconcile.MetadataInventory;
+import io.cyxcloud.shardstore.reconcile.ReconcileLimits;
+import io.cyxcloud.shardstore.reconcile.Reconciliation;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Starts a storage node. */
+final class NodeRole {
+    private NodeRole() {}
+
+    /** Starts the node with the process's shared resources. */
+    static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
+        CyxConfig.Node node = config.node();
+        List<Path> directories =
+                node.dataDirs().isEmpty()
+                        ? List.of(node.dataDir())
+                        : node.dataDirs().stream().map(Path::of).toList();
+        StorageNodeConfig nodeConfig =
+                new StorageNodeConfig(
+                        new NodeId(node.id()),
+                        new NodeLocation(node.datacenter(), node.rack()),
+                        new NodeEndpoint(node.host(), node.port()),
+                        relays(node),
+                        directories,
+                        TlsSection.files(config.tls()),
+                        EngineConfig.of(
+                                        capacityBytes(node, directories),
+                                        DiskMaintenanceConfig.of(
+                                                node.scrubPeriod(),
+                                                config.cluster().detection().diskProbePeriod()))
+                                .withFreeBytesMin(node.diskFreeMin().bytes()),
+                        (context.hasManyRoles()
+                                        ? StorageNodeLimits.forSharedProcess()
+                                        : StorageNodeLimits.standard())
+                                .withHeartbeatPeriod(
+                                        config.cluster().detection().heartbeatPeriod()));
+        CloseableStack parts = new CloseableStack();
+        try {
+            NodeMeters meters = new NodeMeters(parts.add(context.meters()), nodeConfig.id());
+            StorageNode started =
+                    parts.add(
+                            StorageNode.start(
+                                    nodeConfig,
+                                    context.backgroundLog(),
+                                    context.heartbeats(),
+                                    context.netThreads(),
+                                    context.traces().ofNode(nodeConfig.id(), meters)));
+            var _ = started.duplicateDetected().thenAccept(context::roleFailed);
+            started.consumeCommands(context.kafka());
+            parts.add(reconciliation(config, context, nodeConfig.id(), started));
+            if (node.logCopyMax().bytes() > 0) {
+                parts.add(
+                        new LogCopy(
+                                context.kafka(),
+                                directories.getFirst(),
+                                node.logCopyMax().bytes(),
+                                node.logCopyEvery()));
+            }
+            meters.watch(parts.add(context.meters()), started);
+            parts.add(context.healthChecks().register(node.id(), () -> readinessProblem(started)));
+            return parts;
+        } catch (IOException | RuntimeException e) {
+            parts.close();
+            throw e;
+        }
+    }
+
+    private static List<NodeEndpoint> relays(CyxConfig.Node node) {
+        try {
+            return node.relays().stream().map(NodeEndpoint::parse).toList();
+        } catch (IllegalArgumentException e) {
+            throw new OperatorException("node.relays: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns why the node is not ready. A degraded node still counts as ready. */
+    private static Optional<String> readinessProblem(StorageNode node) {
+        if (node.advertisedEndpoint().isEmpty()) {
+            return Optional.of(
+                    "no relay in node.relays accepted this node; see its log for the reason");
+        }
+        return switch (node.disks().health()) {
+            case EngineHealth.Healthy(), EngineHealth.Degraded _ -> Optional.empty();
+            case EngineHealth.Failed(String reason) -> Optional.of(reason);
+        };
+    }
+
+    private static Reconciliation reconciliation(
+            CyxConfig config, ProcessContext context, NodeId id, StorageNode node) {
+        MetadataInventory.Source known =
+                new MetadataShardSource(() -> context.metadata(config), id);
+        return new Reconciliation(
+                id,
+                node.disks(),
+                new MetadataInventory(known),
+                new EventLogShardSink(context.backgroundLog()),
+                ReconcileLimits.of(config.node().reconcileEvery()));
+    }
+
+    /**
+     * Returns the capacity per disk: its share of the configured capacity, or else the size of the
+     * largest file system.
+     */
+    private static long capacityBytes(CyxConfig.Node node, List<Path> directories)
+            throws IOException {
+        if (node.capacity().bytes() > 0) {
+            return Math.ceilDiv(node.capacity().bytes(), directories.size());
+        }
+        long largest = 1;
+        for (Path directory : directories) {
+            try {
+                Path made = DurableFiles.createDirectories(directory.toAbsolutePath());
+                largest = Math.max(largest, Files.getFileStore(made).getTotalSpace());
+            } catch (IOException e) {
+                if (directories.size() == 1) {
+                    throw e;
+                }
+                // The node reports this disk and continues with the others.
+            }
+        }
+        return largest;
+    }
+}

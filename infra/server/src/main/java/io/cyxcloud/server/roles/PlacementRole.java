@@ -1,0 +1,154 @@
+package io.cyxcloud.server.roles;
+
+import com.sun.management.OperatingSystemMXBean;
+
+import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.placement.membership.core.MembershipLimits;
+import io.cyxcloud.placement.service.GroupConfig;
+import io.cyxcloud.placement.service.PlacementConfig;
+import io.cyxcloud.placement.service.PlacementRules;
+import io.cyxcloud.placement.service.PlacementService;
+import io.cyxcloud.server.broker.RetentionBackstop;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.config.sections.RegionSection;
+import io.cyxcloud.server.config.sections.TlsSection;
+import io.cyxcloud.server.context.CloseableStack;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.metrics.PlacementMeters;
+import io.cyxcloud.server.quarantine.QuarantineScanner;
+
+import java.lang.management.ManagementFactory;
+
+/** Starts a metadata (placement) instance. */
+public final class PlacementRole {
+
+    /**
+     * The default cache takes 1/32 of memory. The rest is for the heap, the page cache and other
+     * processes.
+     */
+    private static final int CACHE_MEMORY_DIVISOR = 32;
+
+    private PlacementRole() {}
+
+    /** Returns the configured cache size, or a fraction of memory if it is 0. */
+    static long cacheBytes(CyxConfig config, long memoryBytes) {
+        long bytes = config.placement().cache().bytes();
+        if (bytes == 0) {
+            return Math.max(PlacementConfig.CACHE_BYTES_MIN, memoryBytes / CACHE_MEMORY_DIVISOR);
+        }
+        if (bytes < PlacementConfig.CACHE_BYTES_MIN) {
+            throw new OperatorException(
+                    "placement.cache: expected 0, or %dMiB or more"
+                            .formatted(PlacementConfig.CACHE_BYTES_MIN >> 20));
+        }
+        return bytes;
+    }
+
+    /** Returns the machine's memory, or the container's limit. */
+    private static long memoryBytes() {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
+                .getTotalMemorySize();
+    }
+
+    public static GarbageLimits garbage(CyxConfig config) {
+        long unplacedMs = config.placement().unplacedRetention().toMillis();
+        if (unplacedMs <= config.ingest().lease().toMillis()) {
+            throw new OperatorException(
+                    "placement.unplacedRetention: expected more than ingest.lease");
+        }
+        try {
+            return GarbageLimits.of(config.placement().horizon().toMillis(), unplacedMs);
+        } catch (IllegalArgumentException e) {
+            throw new OperatorException("placement: " + e.getMessage(), e);
+        }
+    }
+
+    private static PlacementRules rules(CyxConfig config) {
+        MembershipLimits membership =
+                switch (config.cluster().detection()) {
+                    case NORMAL -> MembershipLimits.DEFAULT;
+                    case FAST -> MembershipLimits.FAST;
+                };
+        return new PlacementRules(
+                membership.withDrains(
+                        config.placement().drainMin().toMillis(),
+                        RegionSection.classes(config.cluster())),
+                garbage(config),
+                config.placement().lifecycleDay().dividedBy(24));
+    }
+
+    /**
+     * Returns a unique instance name. It includes the host, because instances on different machines
+     * may use the same port.
+     */
+    private static String name(QueryEndpoint endpoint) {
+        return "placement-"
+                + endpoint.host().replaceAll("[^A-Za-z0-9.-]", "_")
+                + "-"
+                + endpoint.port();
+    }
+
+    private static GroupConfig group(CyxConfig config) {
+        try {
+            return new GroupConfig(
+                    config.placement().standbys(),
+                    config.placement().rack(),
+                    config.placement().sessionTimeout(),
+                    config.kafka().replicationFactor(),
+                    config.placement().threads());
+        } catch (IllegalArgumentException e) {
+            throw new OperatorException("placement: " + e.getMessage(), e);
+        }
+    }
+
+    /** Starts the instance and returns once every partition has an owner. */
+    static AutoCloseable start(CyxConfig config, ProcessContext context)
+            throws InterruptedException {
+        QueryEndpoint endpoint =
+                new QueryEndpoint(config.placement().host(), config.placement().port());
+        PlacementConfig placementConfig =
+                new PlacementConfig(
+                        name(endpoint),
+                        config.placement().dataDir(),
+                        cacheBytes(config, context.hasManyRoles() ? 0 : memoryBytes()),
+                        endpoint,
+                        TlsSection.files(config.tls()),
+                        group(config),
+                        rules(config));
+        CloseableStack parts = new CloseableStack();
+        PlacementService service;
+        try {
+            PlacementMeters meters = new PlacementMeters(parts.add(context.meters()));
+            // Started first: it must report a record of newer software that keeps the folds from
+            // starting.
+            parts.add(new QuarantineScanner(context.kafka(), context.foregroundLog()));
+            parts.add(new RetentionBackstop(context.kafka()));
+            service =
+                    parts.add(
+                            PlacementService.start(
+                                    placementConfig,
+                                    context.kafka(),
+                                    context.foregroundLog(),
+                                    context.traces().ofMetadata(meters)));
+            context.startup().await(service::startupProgress);
+        } catch (InterruptedException | RuntimeException e) {
+            parts.close();
+            throw e;
+        }
+        if (config.placement().autoTrimPercent() > 0) {
+            parts.add(
+                    new AutoTrim(
+                            context.kafka(),
+                            context.commandLog(),
+                            config.placement().autoTrimPercent(),
+                            config.placement().autoTrimKeep()));
+        }
+        PlacementMeters.watch(parts.add(context.meters()), service);
+        context.setLocalMetadata(service.metadata());
+        parts.add(() -> context.setLocalMetadata(null));
+        parts.add(context.healthChecks().register(RoleKind.PLACEMENT.command(), service::problem));
+        return parts;
+    }
+}

@@ -1,0 +1,51 @@
+package io.cyxcloud.server.roles;
+
+import io.cyxcloud.placement.projection.Projection;
+import io.cyxcloud.placement.projection.ProjectionConfig;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.CloseableStack;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.metrics.ProjectionMeters;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Starts the projection of the log into PostgreSQL. */
+public final class ProjectionRole {
+    private ProjectionRole() {}
+
+    static AutoCloseable start(CyxConfig config, ProcessContext context) {
+        CloseableStack parts = new CloseableStack();
+        Projection projection =
+                parts.add(
+                        Projection.start(
+                                projectionConfig(config.projection()),
+                                context.kafka(),
+                                context::roleFailed));
+        ProjectionMeters.watch(parts.add(context.meters()), projection::lagRecords);
+        parts.add(context.healthChecks().register(RoleKind.PROJECTION.command(), Optional::empty));
+        return parts;
+    }
+
+    /** Validates the {@code projection} configuration section and reads its password file. */
+    public static ProjectionConfig projectionConfig(CyxConfig.Projection config) {
+        if (!config.jdbcUrl().startsWith("jdbc:postgresql:")) {
+            throw new OperatorException(
+                    "projection.jdbcUrl: expected jdbc:postgresql://HOST:PORT/NAME");
+        }
+        String password = "";
+        if (!config.passwordFile().isEmpty()) {
+            try {
+                password = Files.readString(Path.of(config.passwordFile())).strip();
+            } catch (IOException e) {
+                throw new OperatorException(
+                        "projection.passwordFile cannot be read: " + e.getMessage(), e);
+            }
+        }
+        return new ProjectionConfig(
+                config.jdbcUrl(), config.user(), password, config.accessLogKept());
+    }
+}

@@ -1,0 +1,94 @@
+package io.cyxcloud.server.roles;
+
+import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.shards.ShardTransport;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.repair.RepairConfig;
+import io.cyxcloud.repair.RepairService;
+import io.cyxcloud.repair.balance.HeldChunks;
+import io.cyxcloud.repair.core.RepairBudget;
+import io.cyxcloud.repair.core.RepairLimits;
+import io.cyxcloud.repair.core.balance.BalanceLimits;
+import io.cyxcloud.repair.core.pace.ThrottleLimits;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.CloseableStack;
+import io.cyxcloud.server.context.NetSection;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.metrics.RepairMeters;
+import io.cyxcloud.server.wiring.InterruptedWrites;
+import io.cyxcloud.server.wiring.PlacedChunkDirectory;
+import io.cyxcloud.shardstore.client.ShardClient;
+
+import java.io.IOException;
+import java.util.Optional;
+
+/** Starts the repair service. */
+final class RepairRole {
+    private RepairRole() {}
+
+    private static RepairConfig repairConfig(CyxConfig.Repair config) {
+        try {
+            return RepairConfig.of(
+                    config.dataDir(),
+                    RepairLimits.of(config.grace().toMillis()),
+                    new RepairBudget(
+                            config.inFlightMax(),
+                            config.inFlightPerNodeMax(),
+                            config.bytesInFlightMax().bytes(),
+                            config.bytesInFlightPerNodeMax().bytes(),
+                            config.bytesInFlightPerLinkMax().bytes()),
+                    ThrottleLimits.of(config.throttleFloorPercent() / 100.0),
+                    BalanceLimits.of(
+                            config.rebalanceSkewPercent() / 100.0,
+                            config.rebalanceBytesPerHour().bytes(),
+                            config.rebalanceLinkBytesPerHour().bytes()));
+        } catch (IllegalArgumentException e) {
+            throw new OperatorException("repair: " + e.getMessage(), e);
+        }
+    }
+
+    static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
+        CloseableStack parts = new CloseableStack();
+        try {
+            ShardClient nodes = parts.add(NetSection.client(config, context));
+            Metadata metadata = context.metadata(config);
+            ChunkDirectory directory = new PlacedChunkDirectory(context.cluster(), metadata);
+            RepairService service =
+                    parts.add(
+                            RepairService.start(
+                                    repairConfig(config.repair()),
+                                    context.kafka(),
+                                    context.backgroundLog(),
+                                    directory,
+                                    HeldChunks.of(metadata),
+                                    context.cluster()::map,
+                                    parts.add(
+                                            UnreachableNodeReporter.wrap(
+                                                    nodes, context, RoleKind.REPAIR)),
+                                    context.traces()
+                                            .ofRepair(
+                                                    new RepairMeters(
+                                                            parts.add(context.meters())))));
+            parts.add(
+                    InterruptedWrites.start(
+                            context.kafka(),
+                            context.backgroundLog(),
+                            directory,
+                            ShardTransport.of(nodes)));
+            parts.add(
+                    context.healthChecks()
+                            .register(
+                                    RoleKind.REPAIR.command(),
+                                    () ->
+                                            service.isRunning()
+                                                    ? Optional.empty()
+                                                    : Optional.of(
+                                                            "the repair decider is not running")));
+            return parts;
+        } catch (IOException | RuntimeException e) {
+            parts.close();
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package io.cyxcloud.server.roles;
+
+import io.cyxcloud.server.broker.BrokerServer;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.CloseableStack;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.metrics.ProcessMonitor;
+import io.cyxcloud.server.process.Precedence;
+import io.cyxcloud.server.process.StartupWatch;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The roles of a cluster in startup order; they stop in reverse order. The JVM flags are sized for
+ * one process per role, all on one machine.
+ */
+public enum RoleKind {
+    BROKER(
+            0,
+            "-Xms192m",
+            "-Xmn96m",
+            "-Xmx400m",
+            "-XX:MaxDirectMemorySize=64m",
+            "-XX:ReservedCodeCacheSize=64m"),
+    RELAY(0, "-Xmx64m", "-XX:MaxDirectMemorySize=256m", "-XX:ReservedCodeCacheSize=48m"),
+    // The launcher script explains these flags.
+    PLACEMENT(
+            1,
+            "-Xmn352m",
+            "-XX:SurvivorRatio=20",
+            "-Xmx672m",
+            "-XX:MaxDirectMemorySize=64m",
+            "-XX:ReservedCodeCacheSize=64m"),
+    // Sized for 14 nodes on a machine. Do not restrict them to the C1 compiler, where the Vector
+    // API is very slow.
+    NODE(2, "-Xmx96m", "-XX:MaxDirectMemorySize=96m", "-XX:ReservedCodeCacheSize=48m"),
+    REPAIR(3, "-Xmx192m", "-XX:MaxDirectMemorySize=128m", "-XX:ReservedCodeCacheSize=64m"),
+    GATEWAY(4, "-Xmx384m", "-XX:MaxDirectMemorySize=384m", "-XX:ReservedCodeCacheSize=64m"),
+    CONSOLE(5, "-Xmx96m", "-XX:MaxDirectMemorySize=48m", "-XX:ReservedCodeCacheSize=48m"),
+    PROJECTION(5, "-Xmx256m", "-XX:MaxDirectMemorySize=64m", "-XX:ReservedCodeCacheSize=48m"),
+    NOTIFICATIONS(5, "-Xmx128m", "-XX:MaxDirectMemorySize=48m", "-XX:ReservedCodeCacheSize=48m");
+
+    private static final Logger LOG = LoggerFactory.getLogger(RoleKind.class);
+
+    /**
+     * Flags for the broker and metadata roles. The launcher script has the same flags and explains
+     * them.
+     */
+    private static final List<String> LOW_PAUSE_FLAGS =
+            List.of(
+                    "-XX:MaxTenuringThreshold=1",
+                    "-XX:FreqInlineSize=100",
+                    "-XX:InlineSmallCode=1000",
+                    "-XX:MaxInlineLevel=8",
+                    "-XX:+UseTransparentHugePages");
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+    private final List<String> javaFlags;
+
+    private final int stage;
+
+    RoleKind(int stage, String... javaFlags) {
+        this.stage = stage;
+        this.javaFlags = List.of(javaFlags);
+    }
+
+    public List<String> javaFlags() {
+        return this == BROKER || this == PLACEMENT
+                ? Stream.concat(javaFlags.stream(), LOW_PAUSE_FLAGS.stream()).toList()
+                : javaFlags;
+    }
+
+    /** Returns the default port for metrics and health checks. */
+    private int metricsPort() {
+        return switch (this) {
+            case BROKER -> throw new IllegalArgumentException("the broker has no metrics port");
+            case PLACEMENT -> 9_601;
+            case NODE -> 9_602;
+            case REPAIR -> 9_603;
+            case GATEWAY -> 9_604;
+            case CONSOLE -> 9_605;
+            case PROJECTION -> 9_606;
+            case NOTIFICATIONS -> 9_607;
+            case RELAY -> 9_608;
+        };
+    }
+
+    /**
+     * Returns the startup stage. A role depends on the lower stages, so it starts after them and
+     * stops before them.
+     */
+    public int stage() {
+        return stage;
+    }
+
+    /** Returns the {@code cyxcloud} subcommand that runs this role. */
+    public String command() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Starts the role as the only one in this process. Close the result to stop it.
+     *
+     * @param onFailure receives the reason if the role stops unexpectedly
+     */
+    public AutoCloseable start(CyxConfig config, Consumer<String> onFailure) throws Exception {
+        if (this != BROKER && this != PLACEMENT && this != GATEWAY) {
+            return startAlone(config, onFailure);
+        }
+        var _ = Precedence.shortenTurns(); // Every request waits on these three roles.
+        AutoCloseable role = startAlone(config, onFailure);
+        Precedence.holdBackLongRunners();
+        return role;
+    }
+
+    private AutoCloseable startAlone(CyxConfig config, Consumer<String> onFailure)
+            throws Exception {
+        StartupWatch startup = new StartupWatch(config.kafka().waitMax(), LOG::info);
+        if (this == BROKER) {
+            try (var _ = startup.reportRecovery(command())) {
+                return BrokerServer.start(config.broker());
+            }
+        }
+        CloseableStack parts = new CloseableStack();
+        try {
+            ProcessMonitor monitor =
+                    parts.add(ProcessMonitor.serve(config.metrics(), command(), metricsPort()));
+            monitor.healthChecks().expect(name(config));
+            if (this == RELAY) {
+                parts.add(RelayRole.start(config, monitor));
+                return parts;
+            }
+            ProcessContext context =
+                    parts.add(ProcessContext.connect(config, false, onFailure, monitor, startup));
+            parts.add(start(config, context));
+            return parts;
+        } catch (Exception e) {
+            parts.close();
+            throw e;
+        }
+    }
+
+    /** Returns the role's name in health checks. */
+    private String name(CyxConfig config) {
+        return this == NODE ? config.node().id() : command();
+    }
+
+    /**
+     * Starts the role in a process shared with other roles. The broker and the relay always need
+     * their own process.
+     */
+    public AutoCloseable start(CyxConfig config, ProcessContext context) throws Exception {
+        StartAttempts attempts = new StartAttempts(name(config), () -> startOnce(config, context));
+        return attempts.run(context.startup());
+    }
+
+    private AutoCloseable startOnce(CyxConfig config, ProcessContext context) throws Exception {
+        return switch (this) {
+            case BROKER, RELAY ->
+                    throw new IllegalArgumentException(
+                            "a " + command() + " must run in its own process");
+            case PLACEMENT -> PlacementRole.start(config, context);
+            case NODE -> {
+                try (var _ = context.startup().reportRecovery(name(config))) {
+                    yield NodeRole.start(config, context);
+                }
+            }
+            case REPAIR -> RepairRole.start(config, context);
+            case GATEWAY -> GatewayRole.start(config, context);
+            case CONSOLE -> ConsoleRole.start(config, context);
+            case PROJECTION -> ProjectionRole.start(config, context);
+            case NOTIFICATIONS -> NotificationsRole.start(config, context);
+        };
+    }
+}

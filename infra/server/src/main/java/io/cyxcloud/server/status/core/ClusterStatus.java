@@ -1,0 +1,50 @@
+package io.cyxcloud.server.status.core;
+
+import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.events.value.ClusterMap;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * A snapshot of the cluster's state, from its log and metadata.
+ *
+ * @param atMs the time of the snapshot, in Unix ms
+ * @param redundancy null if the metadata service did not respond
+ * @param stored null if the metadata service did not respond
+ * @param rebuiltInMinute shards rebuilt in the last minute
+ * @param failedInMinute repair attempts that failed in the last minute
+ * @param alerts active conditions that need an operator
+ */
+public record ClusterStatus(
+        long atMs,
+        ClusterMap map,
+        List<NodeStatus> nodes,
+        @Nullable RedundancySummary redundancy,
+        @Nullable StoredTotals stored,
+        List<RepairInFlight> repairs,
+        long rebuiltInMinute,
+        long failedInMinute,
+        LogRates rates,
+        List<Alert> alerts) {
+    public ClusterStatus {
+        nodes = List.copyOf(nodes);
+        repairs = List.copyOf(repairs);
+        alerts = List.copyOf(alerts);
+    }
+
+    public HealthVerdict verdict() {
+        return HealthVerdict.of(map, nodes, redundancy).with(alerts);
+    }
+
+    /** Returns the bytes used on all nodes with a recent heartbeat. */
+    public long usedBytes() {
+        return nodes.stream().mapToLong(NodeStatus::usedBytes).sum();
+    }
+
+    /** Returns the total capacity of all nodes. */
+    public long capacityBytes() {
+        return nodes.stream().mapToLong(NodeStatus::capacityBytes).sum();
+    }
+}

@@ -1,0 +1,45 @@
+package io.cyxcloud.server.status.core;
+
+import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.value.NodeInfo;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's cluster map entry and its latest heartbeat.
+ *
+ * @param heartbeat null if none has arrived since the fold started
+ * @param lastHeartbeatMs the heartbeat's log timestamp in Unix ms, or 0 if there is none
+ */
+public record NodeStatus(NodeInfo info, @Nullable Heartbeat heartbeat, long lastHeartbeatMs) {
+    /** Returns the bytes used, or 0 without a heartbeat. */
+    public long usedBytes() {
+        return heartbeat == null ? 0 : heartbeat.usedBytes();
+    }
+
+    public long capacityBytes() {
+        return heartbeat == null ? info.capacityBytes() : heartbeat.capacityBytes();
+    }
+
+    /**
+     * Returns how full the node is, from 0 to 1, relative to its capacity or file system. Returns 0
+     * without a heartbeat.
+     */
+    public double usedFraction() {
+        if (heartbeat == null) {
+            return 0;
+        }
+        long usableBytes = heartbeat.usableBytes();
+        return heartbeat.isFull() ? 1 : usableBytes <= 0 ? 0 : (double) usedBytes() / usableBytes;
+    }
+
+    /** Returns the problem that the node reports, or an empty string. */
+    public String problem() {
+        if (heartbeat == null) {
+            return "";
+        }
+        return heartbeat.failedReason().isEmpty()
+                ? heartbeat.degradedReason()
+                : heartbeat.failedReason();
+    }
+}

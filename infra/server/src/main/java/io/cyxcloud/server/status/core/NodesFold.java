@@ -1,0 +1,59 @@
+package io.cyxcloud.server.status.core;
+
+import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.value.AdminStateKind;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.NodeId;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Folds cluster maps and heartbeats into one row per node. It keeps only the newest map and the
+ * latest heartbeat of each node in it. Not thread-safe.
+ */
+public final class NodesFold {
+    private record ReceivedHeartbeat(Heartbeat heartbeat, long atMs) {}
+
+    private final Map<NodeId, ReceivedHeartbeat> latest = new HashMap<>();
+    private ClusterMap map = ClusterMap.EMPTY;
+
+    /** Applies a cluster map, unless it is older than the current one. */
+    public void apply(ClusterMap read) {
+        if (read.epoch() > map.epoch()) {
+            map = read;
+            latest.keySet()
+                    .retainAll(map.nodes().stream().map(n -> n.id()).collect(Collectors.toSet()));
+        }
+    }
+
+    /**
+     * Applies a heartbeat. Heartbeats of nodes that are not yet in the map are skipped.
+     *
+     * @param atMs the log timestamp, in Unix ms
+     */
+    public void apply(Heartbeat heartbeat, long atMs) {
+        if (map.node(heartbeat.node()).isPresent()) {
+            latest.put(heartbeat.node(), new ReceivedHeartbeat(heartbeat, atMs));
+        }
+    }
+
+    public ClusterMap map() {
+        return map;
+    }
+
+    /** Returns the nodes in id order, excluding removed ones. */
+    public List<NodeStatus> nodes() {
+        return map.nodes().stream()
+                .filter(node -> !node.hasAdminState(AdminStateKind.REMOVED))
+                .map(node -> {
+                    ReceivedHeartbeat last = latest.get(node.id());
+                    return last == null
+                            ? new NodeStatus(node, null, 0)
+                            : new NodeStatus(node, last.heartbeat(), last.atMs());
+                })
+                .toList();
+    }
+}

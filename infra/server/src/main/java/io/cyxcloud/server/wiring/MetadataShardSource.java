@@ -1,0 +1,29 @@
+package io.cyxcloud.server.wiring;
+
+import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.shardstore.reconcile.MetadataInventory;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Supplier;
+
+/**
+ * Lists the shards that the metadata service records for one node. Thread-safe.
+ *
+ * @param metadata supplies the current metadata client
+ */
+public record MetadataShardSource(Supplier<Metadata> metadata, NodeId node)
+        implements MetadataInventory.Source {
+    @Override
+    public int partitions() {
+        return metadata.get().chunkPartitions();
+    }
+
+    @Override
+    public HeldShardsResponse held(int partition, @Nullable ChunkId from, int chunksMax) {
+        return metadata.get().shardsOnNode(partition, node, from, chunksMax);
+    }
+}

@@ -1,0 +1,15 @@
+<configuration>
+  <appender name="ERR" class="ch.qos.logback.core.ConsoleAppender">
+    <target>System.err</target>
+    <encoder class="ch.qos.logback.classic.encoder.JsonEncoder">
+      <withSequenceNumber>false</withSequenceNumber>
+      <withNanoseconds>false</withNanoseconds>
+      <withContext>false</withContext>
+      <withMessage>false</withMessage>
+      <withArguments>false</withArguments>
+      <withFormattedMessage>true</withFormattedMessage>
+    </encoder>
+  </appender>
+  <include resource="io/cyxcloud/server/logback-levels.xml"/>
+  <root level="WARN"><appender-ref ref="ERR"/></root>
+</configuration>

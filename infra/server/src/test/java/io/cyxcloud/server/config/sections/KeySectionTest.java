@@ -1,0 +1,31 @@
+package io.cyxcloud.server.config.sections;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.error.OperatorException;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+class KeySectionTest {
+    /** Secrets encrypted under a key that no gateway has would be lost. */
+    @Test
+    void openExistingDoesNotCreateKeyFile(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("keys").resolve("master.key");
+        CyxConfig.Ingest config =
+                new ConfigLoader().flags(List.of("ingest.keyFile=" + file)).load().ingest();
+        assertThatThrownBy(() -> KeySection.openExisting(config))
+                .isInstanceOf(OperatorException.class)
+                .hasMessageContaining("does not exist: expected the gateways' key file");
+        assertThat(file).doesNotExist();
+        assertThat(KeySection.open(config)).isNotNull();
+        assertThat(KeySection.openExisting(config)).isNotNull();
+    }
+}

@@ -1,0 +1,136 @@
+package io.cyxcloud.server.console.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
+import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.state.BucketState.BucketActive;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.DeletionId;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+class ConsoleRulesTest {
+    private static final long T = 1_800_000_000_000L;
+
+    private static BucketId id(int number) {
+        return new BucketId(new UUID(0, number));
+    }
+
+    private static BucketRow row(String name, int number) {
+        CommandId command = new CommandId(new UUID(1, number));
+        return new BucketRow(name, id(number), "owner", "", T, new BucketActive(), command);
+    }
+
+    @Test
+    void reconstructsPastBucketsByUndoingEvents() {
+        CommandId command = new CommandId(new UUID(1, 0));
+        DeletionId deletion = new DeletionId(new UUID(2, 0));
+        List<PastBuckets.Bucket> then =
+                PastBuckets.before(
+                        List.of(row("again", 5), row("old", 1), row("young", 2)),
+                        List.of(
+                                new BucketCreated(command, "brief", id(3), "owner", "", T, false),
+                                new BucketDeleted(command, "again", id(4), deletion, T + 1),
+                                new BucketCreated(command, "young", id(2), "owner", "", T, false),
+                                new BucketCreated(command, "again", id(5), "owner", "", T, false),
+                                new BucketDeleted(command, "brief", id(3), deletion, T + 2)));
+        assertThat(then)
+                .containsExactly(
+                        new PastBuckets.Bucket("again", null, T + 1),
+                        new PastBuckets.Bucket("old", row("old", 1), 0));
+    }
+
+    @Test
+    void sessionEndsOnExpiryOrSignOut() {
+        Sessions sessions = new Sessions(10, 1_000);
+        sessions.begin("a", ConsoleAccessLevel.HEALTH, T);
+        sessions.begin("b", ConsoleAccessLevel.HEALTH, T);
+        assertThat(sessions.accessLevel("a", T + 999)).contains(ConsoleAccessLevel.HEALTH);
+        assertThat(sessions.accessLevel("a", T + 1_000)).isEmpty();
+        sessions.end("b");
+        assertThat(sessions.accessLevel("b", T)).isEmpty();
+        assertThat(sessions.accessLevel("never", T)).isEmpty();
+    }
+
+    @Test
+    void evictsOldestSession() {
+        Sessions sessions = new Sessions(2, 1_000);
+        sessions.begin("a", ConsoleAccessLevel.HEALTH, T);
+        sessions.begin("b", ConsoleAccessLevel.HEALTH, T);
+        sessions.begin("c", ConsoleAccessLevel.HEALTH, T);
+        assertThat(sessions.accessLevel("a", T)).isEmpty();
+        assertThat(sessions.accessLevel("b", T)).contains(ConsoleAccessLevel.HEALTH);
+        assertThat(sessions.accessLevel("c", T)).contains(ConsoleAccessLevel.HEALTH);
+    }
+
+    @Test
+    void limitsFailuresPerMinute() {
+        SignInLimiter attempts = new SignInLimiter(2);
+        attempts.recordFailure("here", T);
+        assertThat(attempts.isAllowed("here", T + 1)).isTrue();
+        attempts.recordFailure("here", T + 1);
+        assertThat(attempts.isAllowed("here", T + 2)).isFalse();
+        assertThat(attempts.isAllowed("elsewhere", T + 2)).isTrue();
+        assertThat(attempts.isAllowed("here", T + 60_000)).isTrue();
+        attempts.recordSuccess("here");
+        assertThat(attempts.isAllowed("here", T + 2)).isTrue();
+    }
+
+    @Test
+    void evictsOldestAddress() {
+        SignInLimiter attempts = new SignInLimiter(1);
+        attempts.recordFailure("first", T);
+        for (int i = 0; i < SignInLimiter.ADDRESSES_MAX; i++) {
+            attempts.recordFailure("address-" + i, T);
+        }
+        assertThat(attempts.isAllowed("first", T)).isTrue();
+        assertThat(attempts.isAllowed("address-0", T)).isFalse();
+    }
+
+    @Test
+    void filterMatchesTopicsAndExactValues() throws Exception {
+        JsonNode event =
+                new ObjectMapper()
+                        .readTree("{\"shard\":{\"chunk\":7},\"node\":\"dc1-n1\",\"all\":[\"x\"]}");
+        assertThat(filter(Set.of(Set.of("dc1-n1"))).matches(event)).isTrue();
+        assertThat(filter(Set.of(Set.of("dc1-n"))).matches(event)).isFalse();
+        assertThat(filter(Set.of(Set.of("none", "x"))).matches(event)).isTrue();
+        assertThat(filter(Set.of(Set.of("x"), Set.of("y"))).matches(event)).isFalse();
+        assertThat(filter(Set.of()).matches(event)).isTrue();
+        assertThat(filter(Set.of()).includesTopic("cyx.node-events")).isTrue();
+        assertThat(filter(Set.of()).includesTopic("cyx.heartbeats")).isFalse();
+        assertThat(filter(Set.of()).includesTopic("cyx.access-log")).isFalse();
+        EventFilter heartbeats = new EventFilter(Set.of("cyx.heartbeats"), Set.of());
+        assertThat(heartbeats.includesTopic("cyx.heartbeats")).isTrue();
+        assertThat(heartbeats.includesTopic("cyx.node-events")).isFalse();
+    }
+
+    @Test
+    void keepsOneHourOfSamples() {
+        SampleHistory history = new SampleHistory();
+        for (int i = 0; i <= SampleHistory.SAMPLES_MAX; i++) {
+            history.add(sample(T + i * SampleHistory.INTERVAL_MS));
+            history.add(sample(T + i * SampleHistory.INTERVAL_MS + 1));
+        }
+        assertThat(history.samples()).hasSize(SampleHistory.SAMPLES_MAX);
+        assertThat(history.samples().getFirst().atMs()).isEqualTo(T + SampleHistory.INTERVAL_MS);
+    }
+
+    private static EventFilter filter(Set<Set<String>> terms) {
+        return new EventFilter(Set.of(), terms);
+    }
+
+    private static Sample sample(long atMs) {
+        return new Sample(atMs, 0, 0, 0, 0, 0, 0, 0);
+    }
+}

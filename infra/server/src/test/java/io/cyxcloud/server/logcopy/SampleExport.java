@@ -1,0 +1,69 @@
+package io.cyxcloud.server.logcopy;
+
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.ContainerFile;
+import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.server.logcopy.ManifestChain.Link;
+import io.cyxcloud.server.logcopy.core.ExportManifest;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Writes export steps from synthetic records. */
+public final class SampleExport {
+    private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.forEvents(LoggedRecord.class);
+
+    private final Archive archive;
+    private final ManifestChain chain;
+
+    public SampleExport(Archive archive) {
+        this.archive = archive;
+        this.chain = new ManifestChain(archive);
+    }
+
+    /** Adds a step. Reusing a step number simulates a conflicting writer. */
+    public Link add(long number, boolean consistent, List<LoggedRecord> records)
+            throws IOException {
+        byte[] file;
+        try (ContainerFile<LoggedRecord> container = new ContainerFile<>(CODEC)) {
+            for (LoggedRecord record : records) {
+                container.add(record);
+            }
+            file = container.finish();
+        }
+        String digest = ManifestChain.digest(file);
+        Link before = number == 1 ? null : chain.read(number - 1);
+        ExportManifest manifest =
+                new ExportManifest(
+                        ExportManifest.FORMAT,
+                        number,
+                        before == null ? "" : before.digest(),
+                        number,
+                        "cluster",
+                        consistent,
+                        ExportManifest.recordsName(number, digest),
+                        digest,
+                        records.size(),
+                        before == null ? 0 : before.manifest().recordsSoFar(),
+                        ends(before == null ? Map.of() : before.manifest().ends(), records));
+        var _ = archive.create(manifest.file(), file);
+        return chain.add(manifest);
+    }
+
+    private static Map<String, List<Long>> ends(
+            Map<String, List<Long>> before, List<LoggedRecord> records) {
+        Map<String, List<Long>> ends = new TreeMap<>();
+        before.forEach((topic, offsets) -> ends.put(topic, new ArrayList<>(offsets)));
+        for (LoggedRecord record : records) {
+            List<Long> offsets = ends.computeIfAbsent(record.topic(), _ -> new ArrayList<>());
+            while (offsets.size() <= record.partition()) {
+                offsets.add(0L);
+            }
+            offsets.set(record.partition(), record.offset() + 1);
+        }
+        return ends;
+    }
+}

@@ -1,0 +1,139 @@
+package io.cyxcloud.server.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.access.AccessRecord;
+import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.events.query.MetadataQuery.FindOwners;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.placement.query.QueryListener;
+import io.cyxcloud.s3.protocol.core.Operation;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.server.status.core.ClusterStatus;
+import io.cyxcloud.server.status.core.LogRates;
+import io.cyxcloud.server.status.core.RedundancySummary;
+import io.cyxcloud.shardstore.node.ShardOperation;
+
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Checks that dashboards and alerts use existing label values. {@code RoundTripIT} checks that a
+ * real cluster exports the metrics.
+ */
+class DeployedQueryTest {
+    @Test
+    void queriesSelectOnlyExistingLabelValues() throws IOException {
+        Exposition exposition = allPossibleSeries();
+        assertThat(DeployedQuery.all())
+                .hasSizeGreaterThan(50)
+                .flatExtracting(query -> query.unknownValues(exposition))
+                .isEmpty();
+    }
+
+    @Test
+    void reportsUnknownMetricsAndLabels() {
+        Exposition exposition = Exposition.parse("cyxcloud_x_total{kind=\"a\"} 1.0\n");
+        DeployedQuery query =
+                new DeployedQuery(
+                        "panel",
+                        "sum by (sort) (rate(cyxcloud_x_total{kind=\"b\",sort=\"c\"}[5m])) /"
+                            + " cyxcloud_y",
+                        "{{size}}");
+        assertThat(query.unknownNames(exposition))
+                .containsExactly(
+                        "panel: cyxcloud_x_total has no sort",
+                        "panel: there is no cyxcloud_y",
+                        "panel: nothing has the label sort",
+                        "panel: the text shows size");
+        assertThat(query.unknownValues(exposition))
+                .containsExactly("panel: no kind is b", "panel: no sort is c");
+    }
+
+    @Test
+    void promtoolAcceptsRules() throws Exception {
+        Path tool =
+                Stream.of(System.getenv("PATH").split(":", -1))
+                        .map(directory -> Path.of(directory, "promtool"))
+                        .filter(Files::isExecutable)
+                        .findFirst()
+                        .orElse(null);
+        Assumptions.assumeTrue(tool != null, "promtool is not installed (package prometheus)");
+        Process check =
+                new ProcessBuilder(
+                                String.valueOf(tool),
+                                "check",
+                                "config",
+                                DeployedQuery.DIRECTORY
+                                        .resolve("prometheus/prometheus.yml")
+                                        .toString())
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(check.waitFor(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(check.exitValue()).as(output).isZero();
+    }
+
+    private static Exposition allPossibleSeries() {
+        try (ProcessMonitor monitor = ProcessMonitor.withoutServer()) {
+            monitor.meters().watchProcess();
+            MeterGroup group = monitor.meters().group();
+            GatewayMeters gateway = new GatewayMeters(group);
+            for (Operation operation : Operation.values()) {
+                gateway.onCompleted(request(operation.text(), 200, "", false));
+            }
+            for (S3Error error : S3Error.values()) {
+                gateway.onCompleted(request("", error.status(), error.code(), false));
+            }
+            gateway.onCompleted(request("", 200, "", true));
+            NodeMeters node = new NodeMeters(group, new NodeId("n1"));
+            for (ShardOperation operation : ShardOperation.values()) {
+                node.onCompleted(operation, null, 0, 1);
+            }
+            PlacementMeters placement = new PlacementMeters(group);
+            for (QueryListener.Outcome outcome : QueryListener.Outcome.values()) {
+                placement.onQueryCompleted(FindOwners.class, outcome, 1);
+            }
+            var _ = new RepairMeters(group);
+            new ClusterMeters(group).update(chunksOfEveryKind());
+            return Exposition.parse(monitor.meters().scrape());
+        }
+    }
+
+    private static AccessRecord request(
+            String operation, int status, String errorCode, boolean cutOff) {
+        return new AccessRecord(
+                "", 0, 1, "", operation, "", "", "", status, errorCode, cutOff, 0, 0, "", "", "",
+                false, "");
+    }
+
+    private static ClusterStatus chunksOfEveryKind() {
+        return new ClusterStatus(
+                0,
+                ClusterMap.EMPTY,
+                List.of(),
+                RedundancySummary.of(
+                        List.of(
+                                new ChunkCount("STANDARD", 14, 14, 4, false, 1, 1),
+                                new ChunkCount("STANDARD", 14, 13, 3, true, 1, 1),
+                                new ChunkCount("STANDARD", 14, 13, 3, false, 1, 1),
+                                new ChunkCount("STANDARD", 14, 10, 0, false, 1, 1),
+                                new ChunkCount("STANDARD", 14, 9, -1, false, 1, 1)),
+                        0),
+                null,
+                List.of(),
+                0,
+                0,
+                new LogRates(0, 0),
+                List.of());
+    }
+}

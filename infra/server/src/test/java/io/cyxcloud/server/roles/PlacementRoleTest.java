@@ -1,0 +1,31 @@
+package io.cyxcloud.server.roles;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.server.config.ConfigLoader;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+class PlacementRoleTest {
+    private static long cacheBytes(String setting, long memoryBytes) {
+        return PlacementRole.cacheBytes(
+                new ConfigLoader().flags(List.of("placement.cache=" + setting)).load(),
+                memoryBytes);
+    }
+
+    @Test
+    void cacheScalesWithMemoryUnlessConfigured() {
+        assertThat(cacheBytes("0", 1L << 30)).isEqualTo(48L << 20);
+        assertThat(cacheBytes("0", 32L << 30)).isEqualTo(1L << 30);
+        assertThat(cacheBytes("100MiB", 32L << 30)).isEqualTo(100L << 20);
+    }
+
+    @Test
+    void rejectsTooSmallCache() {
+        assertThatThrownBy(() -> cacheBytes("1MiB", 32L << 30))
+                .hasMessage("placement.cache: expected 0, or 48MiB or more");
+    }
+}

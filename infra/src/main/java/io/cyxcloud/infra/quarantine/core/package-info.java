@@ -1,5 +1,0 @@
-/** The state of the quarantine, as a pure fold. */
-@NullMarked
-package io.cyxcloud.infra.quarantine.core;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package io.cyxcloud.infra.salvage.core;
-
-import io.cyxcloud.events.object.StreamLabel;
-import io.cyxcloud.events.value.StreamManifest;
-
-/**
- * A stream whose chunks are all present, with its label.
- */
-public record FoundStream(StreamManifest manifest, StreamLabel label) {}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.cyxcloud.infra.simulate.durability;
-
-import org.jspecify.annotations.NullMarked;

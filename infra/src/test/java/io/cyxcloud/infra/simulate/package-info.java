@@ -1,4 +1,0 @@
-@NullMarked
-package io.cyxcloud.infra.simulate;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,43 @@
+package io.cyxcloud.tools.archive;
+
+import io.cyxcloud.server.logcopy.Archive;
+import io.cyxcloud.tools.s3client.S3Bucket;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Optional;
+
+/**
+ * An archive in an S3 bucket. The endpoint must honor {@code If-None-Match: *}.
+ *
+ * @param prefix the key prefix of the files; empty or ending in a slash
+ */
+public record ArchiveBucket(S3Bucket bucket, String prefix) implements Archive {
+    @Override
+    public Optional<byte[]> find(String name) throws IOException {
+        try {
+            return bucket.get(prefix + name);
+        } catch (InterruptedException e) {
+            throw interrupted();
+        }
+    }
+
+    @Override
+    public boolean create(String name, byte[] content) throws IOException {
+        try {
+            return bucket.putIfAbsent(prefix + name, content);
+        } catch (InterruptedException e) {
+            throw interrupted();
+        }
+    }
+
+    private static IOException interrupted() {
+        Thread.currentThread().interrupt();
+        return new InterruptedIOException();
+    }
+
+    @Override
+    public String toString() {
+        return bucket + (prefix.isEmpty() ? "" : ", " + prefix);
+    }
+}

@@ -1,0 +1,125 @@
+package io.cyxcloud.tools.audit;
+
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.UploadPart;
+import io.cyxcloud.events.query.ListedUpload;
+import io.cyxcloud.events.query.ListedVersion;
+import io.cyxcloud.events.query.PartPage;
+import io.cyxcloud.events.query.UploadPage;
+import io.cyxcloud.events.query.UploadsQuery;
+import io.cyxcloud.events.query.VersionPage;
+import io.cyxcloud.events.query.VersionsQuery;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.UploadId;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.tools.audit.core.StreamUse;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Lists the streams that a bucket references: those of all object versions and of the parts of
+ * in-progress uploads. Streams that only history references are not listed; the node audit covers
+ * them. Blocking and thread-safe. Holds one page in memory.
+ */
+final class BucketStreamScanner {
+    private static final int PAGE_SIZE = 1_000;
+
+    /** Receives the listed versions and uploads. */
+    interface Visitor {
+        void version(BucketRow bucket, ListedVersion version);
+
+        void upload(BucketRow bucket, ListedUpload upload);
+
+        /** Returns whether the scan should stop. */
+        boolean isFull();
+    }
+
+    private final Metadata metadata;
+
+    BucketStreamScanner(Metadata metadata) {
+        this.metadata = metadata;
+    }
+
+    void scan(BucketRow bucket, Visitor visitor) {
+        BucketId id = bucket.bucket();
+        String key = "";
+        @Nullable VersionName version = null;
+        while (!visitor.isFull()) {
+            VersionPage page =
+                    metadata.versions(new VersionsQuery(id, "", "", key, version, PAGE_SIZE));
+            page.entries().stream()
+                    .filter(entry -> !entry.deleteMarker())
+                    .forEach(entry -> visitor.version(bucket, entry));
+            if (!page.truncated()) {
+                break;
+            }
+            key = page.nextKeyMarker();
+            version = page.nextVersionMarker();
+        }
+        String uploadKey = "";
+        @Nullable UploadId upload = null;
+        while (!visitor.isFull()) {
+            UploadPage page =
+                    metadata.uploads(new UploadsQuery(id, "", "", uploadKey, upload, PAGE_SIZE));
+            page.entries().forEach(entry -> visitor.upload(bucket, entry));
+            if (!page.truncated()) {
+                return;
+            }
+            uploadKey = page.nextKeyMarker();
+            upload = page.nextUploadIdMarker();
+        }
+    }
+
+    /** Returns the streams that a version references now, or an empty list if it was deleted. */
+    List<StreamUse> uses(BucketRow bucket, String key, VersionName version) {
+        ObjectRow row = metadata.find(bucket.bucket(), key, version).row();
+        return row == null
+                ? List.of()
+                : streams(row.version().body())
+                        .<StreamUse>map(stream ->
+                                new StreamUse.OfVersion(
+                                        bucket.name(), bucket.bucket(), key, version, stream))
+                        .toList();
+    }
+
+    /**
+     * Returns a page of an upload's parts after the given number, or empty if the upload is gone.
+     */
+    Optional<PartPage> parts(BucketId bucket, String key, UploadId upload, int afterPart) {
+        return metadata.parts(bucket, key, upload, afterPart, PAGE_SIZE);
+    }
+
+    /** Returns whether the version or part still references the stream. */
+    boolean isStillReferenced(StreamUse use) {
+        return switch (use) {
+            case StreamUse.OfVersion of -> {
+                ObjectRow row = metadata.find(of.bucket(), of.key(), of.version()).row();
+                yield row != null
+                        && streams(row.version().body())
+                                .anyMatch(stream -> stream.equals(of.stream()));
+            }
+            case StreamUse.OfPart of ->
+                    parts(of.bucket(), of.key(), of.upload(), of.part() - 1).stream()
+                            .flatMap(page -> page.parts().stream())
+                            .map(UploadPart::stream)
+                            .anyMatch(stream -> stream.equals(of.stream()));
+        };
+    }
+
+    private static Stream<StreamManifest> streams(ObjectBody body) {
+        return switch (body) {
+            case Inline _ -> Stream.of();
+            case Streamed streamed -> streamed.streams().stream();
+        };
+    }
+}

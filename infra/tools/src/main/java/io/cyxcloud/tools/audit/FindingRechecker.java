@@ -1,0 +1,145 @@
+package io.cyxcloud.tools.audit;
+
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.chunk.ShardState;
+import io.cyxcloud.events.query.HeldShard;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.placement.api.NoSuchBucketException;
+import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.cyxcloud.shardstore.reconcile.core.Difference;
+import io.cyxcloud.shardstore.reconcile.core.Difference.Uncounted;
+import io.cyxcloud.shardstore.reconcile.core.ShardPair;
+import io.cyxcloud.tools.audit.core.ChunkCheck;
+import io.cyxcloud.tools.audit.core.Finding;
+import io.cyxcloud.tools.audit.core.StreamUse;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Rechecks a finding to filter out races: an acknowledgement may have been in flight, or an object
+ * or shard may have been deleted between two queries. A finding that has turned into a different
+ * one is reported as that one. Blocking and thread-safe.
+ */
+final class FindingRechecker {
+    /** The queries that a recheck makes. Blocking and thread-safe. */
+    interface Sources {
+        boolean isNeeded(StreamUse use);
+
+        /** Returns a chunk's location, or empty if it has no placement or was released. */
+        Optional<ChunkLocation> chunk(ChunkId chunk);
+
+        /** Returns the shard's entry in metadata's per-node index. */
+        Optional<HeldShard> held(NodeId node, ShardId shard);
+
+        /**
+         * Returns the shard's status on the node.
+         *
+         * @throws NodeShards.UnresponsiveNodeException if the node does not respond
+         */
+        Optional<ShardStat> stat(NodeId node, ShardId shard);
+
+        /**
+         * Makes the node read the entire shard. Returns false if it is corrupt or missing.
+         *
+         * @throws NodeShards.UnresponsiveNodeException if the node does not respond
+         */
+        boolean isIntact(NodeId node, ShardId shard);
+
+        ClusterMap map();
+    }
+
+    private final Sources sources;
+
+    FindingRechecker(Sources sources) {
+        this.sources = sources;
+    }
+
+    /** Returns the findings to report, or an empty list if the difference is gone. */
+    List<Finding> recheck(Finding finding) {
+        ChunkId chunk = finding.chunk();
+        NodeId node = finding.node();
+        try {
+            return switch (finding.kind()) {
+                case SHARD_CORRUPT ->
+                        List.of(finding); // a late acknowledgement cannot explain corruption
+                case NODE_UNRESPONSIVE -> List.of(finding); // the node's shards were not compared
+                case CHUNK_UNKNOWN, BELOW_QUORUM, INCOMPLETE, MISPLACED, OUTSIDE_REGION ->
+                        chunk == null ? List.of(finding) : ofChunk(finding.use(), chunk);
+                case SHARD_ABSENT, SHARD_UNCOUNTED, SHARD_WRONG_SIZE ->
+                        chunk == null || node == null
+                                ? List.of(finding)
+                                : ofShard(finding.use(), new ShardId(chunk, finding.index()), node);
+            };
+        } catch (NodeShards.UnresponsiveNodeException e) {
+            return List.of(finding); // the finding could not be disproved
+        } catch (NoSuchBucketException e) {
+            return List.of();
+        }
+    }
+
+    private List<Finding> ofChunk(@Nullable StreamUse use, ChunkId chunk) {
+        if (use == null || !sources.isNeeded(use)) {
+            return List.of();
+        }
+        return check(use, chunk, sources.chunk(chunk));
+    }
+
+    private List<Finding> check(StreamUse use, ChunkId chunk, Optional<ChunkLocation> location) {
+        return new ChunkCheck(sources.map()).check(use, chunk, location.orElse(null));
+    }
+
+    /**
+     * A shard recorded as gone may have been reported corrupt. If it is corrupt, disk and metadata
+     * agree.
+     */
+    private boolean isConfirmedCorrupt(NodeId node, Difference difference) {
+        return difference instanceof Uncounted uncounted
+                && isRecordedAsGone(node, uncounted)
+                && !sources.isIntact(node, uncounted.shard());
+    }
+
+    private boolean isRecordedAsGone(NodeId node, Uncounted uncounted) {
+        if (uncounted.recordedState() != null) {
+            return uncounted.recordedState() == ShardState.GONE;
+        }
+        // chunk locations omit shards that are gone, so use the index
+        return sources.held(node, uncounted.shard())
+                .filter(held -> held.state() == ShardState.GONE)
+                .isPresent();
+    }
+
+    /**
+     * Queries metadata before the disk: a shard that metadata expects must have been written
+     * earlier.
+     */
+    private List<Finding> ofShard(@Nullable StreamUse use, ShardId shard, NodeId node) {
+        if (use != null && !sources.isNeeded(use)) {
+            return List.of();
+        }
+        Optional<ChunkLocation> location = sources.chunk(shard.chunk());
+        // for referenced shards use the chunk location, because the index may be wrong
+        Optional<HeldShard> known =
+                use == null
+                        ? sources.held(node, shard)
+                        : location.flatMap(found -> StreamAudit.held(found, shard, node));
+        Optional<ShardStat> onDisk = sources.stat(node, shard);
+        Optional<Difference> difference =
+                new ShardPair(shard, onDisk.orElse(null), known.orElse(null)).difference();
+        if (difference.isPresent() && !isConfirmedCorrupt(node, difference.get())) {
+            return List.of(Differences.finding(use, node, difference.get()));
+        }
+        if (use != null) {
+            return check(use, shard.chunk(), location);
+        }
+        // the rest of the chunk may never have been committed
+        return location.filter(found -> found.health().missing().contains(shard.index())).stream()
+                .flatMap(found -> ChunkCheck.checkAvailability(null, found).stream())
+                .toList();
+    }
+}

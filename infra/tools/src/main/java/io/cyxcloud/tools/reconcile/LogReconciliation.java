@@ -1,0 +1,275 @@
+package io.cyxcloud.tools.reconcile;
+
+import static io.cyxcloud.placement.service.PlacementService.APPLICATION_ID;
+
+import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
+import io.cyxcloud.events.integrity.IntegrityEvent;
+import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileFinished;
+import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileStarted;
+import io.cyxcloud.events.integrity.IntegrityState;
+import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.log.IntegrityView;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.integrity.DerivedTopics;
+import io.cyxcloud.placement.integrity.LostPlacements;
+import io.cyxcloud.placement.topology.PlacementTopology;
+import io.cyxcloud.server.broker.AdminFutures;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.broker.PartitionLeaders;
+import io.cyxcloud.server.broker.TopicDefinition;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.error.OperatorException;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Makes all metadata a function of the log again, after the log lost records.
+ *
+ * <p>It pauses the metadata instances, replaces the derived topics and changelogs with empty ones,
+ * and lets the instances fold the source topics from their beginning. It deletes no source record
+ * and no shard, so it can be repeated after an interruption at any step. Blocking; for one thread.
+ */
+public final class LogReconciliation implements AutoCloseable {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
+
+    /** A wait fails after this long without progress. */
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
+
+    private final KafkaAccess kafka;
+    private final Consumer<String> progress;
+    private final Admin admin;
+
+    /**
+     * Connects on demand.
+     *
+     * @param progress receives a line for each step, and every few seconds during a wait
+     */
+    public LogReconciliation(CyxConfig.Kafka config, Consumer<String> progress) {
+        this.kafka = BrokerLink.access(config);
+        this.progress = progress;
+        this.admin = Admin.create(kafka.with(Map.of("client.id", "cyxcloud-reconcile")));
+    }
+
+    /** Reads the current state. */
+    public IntegrityState state() {
+        return IntegrityView.read(kafka);
+    }
+
+    /**
+     * Starts a new generation. The instances begin to rebuild when this returns.
+     *
+     * @throws OperatorException if an instance does not pause, or another reconciliation started
+     * @throws LogUnavailableException if the brokers do not respond or deny a request
+     */
+    public void run() throws InterruptedException {
+        long generation = state().generation() + 1;
+        append(new ReconcileStarted(generation, System.currentTimeMillis()));
+        await("metadata threads have not paused yet", this::memberCount);
+        fenceProducers();
+        if (state().generation() != generation) {
+            throw new OperatorException("another 'cyxcloud log reconcile' has taken over");
+        }
+        restorePlacements();
+        progress.accept("replacing the derived topics");
+        replaceDerivedTopics();
+        append(new ReconcileFinished(generation, System.currentTimeMillis()));
+    }
+
+    /**
+     * Waits until the instances have folded the commands and placements that the log has now.
+     *
+     * @throws OperatorException if they make no progress for two minutes
+     */
+    public void awaitRebuild() throws InterruptedException {
+        Map<TopicPartition, Long> endOffsets = PartitionLeaders.awaitEndOffsets(admin, sources());
+        await(
+                "records are still to be folded",
+                () -> {
+                    Map<TopicPartition, OffsetAndMetadata> committed = committedOffsets();
+                    return endOffsets.entrySet().stream()
+                            .mapToLong(end -> {
+                                OffsetAndMetadata at = committed.get(end.getKey());
+                                return Math.max(0, end.getValue() - (at == null ? 0 : at.offset()));
+                            })
+                            .sum();
+                });
+    }
+
+    @Override
+    public void close() {
+        admin.close(Duration.ofSeconds(1));
+    }
+
+    /**
+     * The chunk changelog may be the last record of some placements, and is about to be deleted.
+     */
+    private void restorePlacements() throws InterruptedException {
+        String changelog = DerivedTopics.changelog(APPLICATION_ID, PlacementTopology.CHUNK_STORE);
+        if (!AdminFutures.get(admin.listTopics().names()).contains(changelog)) {
+            return; // an interrupted run has already passed this step
+        }
+        Set<TopicPartition> partitions =
+                PartitionLeaders.awaitEndOffsets(admin, List.of(changelog)).keySet();
+        for (TopicPartition partition : partitions) {
+            progress.accept("comparing " + partition + " with the placements");
+            List<ChunkPlaced> lost = LostPlacements.find(kafka, partition, partitions.size());
+            if (!lost.isEmpty()) {
+                append(
+                        Topics.PLACEMENTS,
+                        lost,
+                        placed -> RecordKeys.ofStream(placed.chunk().stream()));
+                progress.accept("restored %,d lost placements".formatted(lost.size()));
+            }
+        }
+    }
+
+    private void replaceDerivedTopics() throws InterruptedException {
+        Set<String> existing = AdminFutures.get(admin.listTopics().names());
+        List<String> derived =
+                DerivedTopics.names(APPLICATION_ID).stream().filter(existing::contains).toList();
+        AdminFutures.get(admin.deleteTopics(derived).all());
+        await(
+                "topics are not deleted yet",
+                () ->
+                        AdminFutures.get(admin.listTopics().names()).stream()
+                                .filter(derived::contains)
+                                .count());
+        if (groupExists()) { // the folds ignore committed offsets, but progress is read from them
+            Set<TopicPartition> sources =
+                    PartitionLeaders.awaitEndOffsets(admin, sources()).keySet();
+            AdminFutures.get(admin.deleteConsumerGroupOffsets(APPLICATION_ID, sources).all());
+        }
+        List<NewTopic> empty = new ArrayList<>();
+        for (Topic<?> topic : Topics.ALL) {
+            if (DerivedTopics.names(APPLICATION_ID).contains(topic.name())) {
+                empty.add(newTopicMatchingSource(topic));
+            }
+        }
+        AdminFutures.get(admin.createTopics(empty).all()); // Kafka Streams creates the changelogs
+        var _ =
+                PartitionLeaders.awaitEndOffsets(
+                        admin, empty.stream().map(NewTopic::name).toList());
+    }
+
+    /** The operator's configuration may differ from the one that the cluster was created with. */
+    private NewTopic newTopicMatchingSource(Topic<?> derived) throws InterruptedException {
+        String source =
+                DerivedTopics.COMMANDS_BY_EVENTS
+                        .getOrDefault(derived.name(), Topics.PLACEMENTS)
+                        .name();
+        List<TopicPartitionInfo> partitions =
+                AdminFutures.get(admin.describeTopics(List.of(source)).allTopicNames())
+                        .values()
+                        .iterator()
+                        .next()
+                        .partitions();
+        int replicas = partitions.getFirst().replicas().size();
+        return new NewTopic(derived.name(), partitions.size(), (short) replicas)
+                .configs(TopicDefinition.settings(derived, replicas));
+    }
+
+    /** An instance that was suspended must not write its old state when it resumes. */
+    private void fenceProducers() throws InterruptedException {
+        List<String> ids =
+                AdminFutures.get(admin.listTransactions().all()).stream()
+                        .map(TransactionListing::transactionalId)
+                        .filter(id -> id.startsWith(APPLICATION_ID + "-"))
+                        .toList();
+        if (!ids.isEmpty()) {
+            AdminFutures.get(admin.fenceProducers(ids).all());
+        }
+    }
+
+    private long memberCount() throws InterruptedException {
+        return groupExists()
+                ? AdminFutures.get(admin.describeConsumerGroups(List.of(APPLICATION_ID)).all())
+                        .values()
+                        .stream()
+                        .mapToLong(group -> group.members().size())
+                        .sum()
+                : 0;
+    }
+
+    private boolean groupExists() throws InterruptedException {
+        return AdminFutures.get(admin.listGroups().all()).stream()
+                .map(GroupListing::groupId)
+                .anyMatch(APPLICATION_ID::equals);
+    }
+
+    private Map<TopicPartition, OffsetAndMetadata> committedOffsets() throws InterruptedException {
+        return AdminFutures.get(
+                admin.listConsumerGroupOffsets(APPLICATION_ID).partitionsToOffsetAndMetadata());
+    }
+
+    private static Collection<String> sources() {
+        return Topics.ALL.stream().map(Topic::name).filter(Topics::hasReferencedOffsets).toList();
+    }
+
+    private void append(IntegrityEvent event) throws InterruptedException {
+        append(Topics.LOG_INTEGRITY, List.of(event), _ -> RecordKeys.ofText("reconcile"));
+    }
+
+    private <T> void append(Topic<T> topic, List<? extends T> events, Function<T, byte[]> key)
+            throws InterruptedException {
+        try (EventLog log =
+                new EventLog(kafka, "cyxcloud-reconcile", EventLog.Limits.LOW_LATENCY)) {
+            CompletableFuture.allOf(
+                            events.stream()
+                                    .map(event -> log.append(topic, key.apply(event), event))
+                                    .toArray(CompletableFuture<?>[]::new))
+                    .get();
+        } catch (ExecutionException e) {
+            throw new LogUnavailableException(String.valueOf(e.getCause()), e);
+        }
+    }
+
+    private interface Remaining {
+        long count() throws InterruptedException;
+    }
+
+    private void await(String description, Remaining remaining) throws InterruptedException {
+        long lowest = Long.MAX_VALUE;
+        long progressNs = System.nanoTime();
+        long reportNs = progressNs;
+        for (long count = remaining.count(); count > 0; count = remaining.count()) {
+            long nowNs = System.nanoTime();
+            if (count < lowest) {
+                lowest = count;
+                progressNs = nowNs;
+            } else if (nowNs - progressNs > STALL_TIMEOUT.toNanos()) {
+                throw new OperatorException(
+                        ("%,d %s, with no progress for %d s. Check that the metadata instances"
+                                        + " are running and read their logs; 'cyxcloud status'"
+                                        + " shows whether this command must run again")
+                                .formatted(count, description, STALL_TIMEOUT.toSeconds()));
+            }
+            if (nowNs - reportNs >= 0) {
+                reportNs = nowNs + REPORT_INTERVAL.toNanos();
+                progress.accept("%,d %s".formatted(count, description));
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.cyxcloud.tools.salvage;
+
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.tools.salvage.core.FoundVersion;
+import io.cyxcloud.tools.transfer.TransferLocation;
+import io.cyxcloud.tools.transfer.TransferLocation.Local;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Collection;
+
+/**
+ * Restores salvaged objects into a directory, with one subdirectory per bucket. Only the newest
+ * version of an object is kept.
+ */
+public final class DirectoryTarget implements SalvageTarget {
+    private final Path directory;
+
+    /**
+     * Creates the directory.
+     *
+     * @throws OperatorException if it exists and is not empty
+     */
+    public DirectoryTarget(Path directory) throws IOException {
+        this.directory = DurableFiles.createDirectories(directory.toAbsolutePath());
+        try (var entries = Files.list(directory)) {
+            if (entries.findAny().isPresent()) {
+                throw new OperatorException(directory + " is not empty");
+            }
+        }
+    }
+
+    @Override
+    public void begin(Collection<String> buckets) throws IOException {
+        for (String bucket : buckets) {
+            DurableFiles.createDirectories(directory.resolve(bucket));
+        }
+    }
+
+    @Override
+    public void store(FoundVersion version, Path file) throws IOException {
+        String key = version.origin().key();
+        TransferLocation place =
+                new Local(directory.resolve(version.origin().bucket())).resolve(key);
+        if (place instanceof Local(Path target)) {
+            if (key.endsWith("/")
+                    && version.sizeBytes() == 0) { // The object is a directory marker.
+                DurableFiles.createDirectories(target);
+                return;
+            }
+            DurableFiles.createParents(target);
+            Files.setLastModifiedTime(file, FileTime.fromMillis(version.timestampMs()));
+            DurableFiles.move(file, target);
+        }
+    }
+
+    @Override
+    public Path scratch() {
+        return directory;
+    }
+}

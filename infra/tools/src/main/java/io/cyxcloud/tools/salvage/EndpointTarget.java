@@ -1,0 +1,68 @@
+package io.cyxcloud.tools.salvage;
+
+import io.cyxcloud.events.object.StreamOrigin;
+import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.tools.salvage.core.FoundVersion;
+import io.cyxcloud.tools.transfer.S3Endpoint;
+import io.cyxcloud.tools.transfer.TransferLocation.Remote;
+import io.cyxcloud.tools.transfer.Transfers;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+
+/** Restores salvaged objects into new buckets at an S3 endpoint. */
+public final class EndpointTarget implements SalvageTarget, AutoCloseable {
+    private final S3Endpoint endpoint;
+    private final Transfers transfers;
+    private final boolean versioned;
+    private final Path scratch;
+
+    /**
+     * Creates a target that takes ownership of the endpoint.
+     *
+     * @param versioned whether to enable versioning on the buckets
+     */
+    public EndpointTarget(S3Endpoint endpoint, boolean versioned) throws IOException {
+        this.endpoint = endpoint;
+        this.transfers = new Transfers(endpoint);
+        this.versioned = versioned;
+        this.scratch = Files.createTempDirectory("cyxcloud-salvage");
+    }
+
+    @Override
+    public void begin(Collection<String> buckets) {
+        for (String bucket : buckets) {
+            endpoint.createBucket(bucket);
+            if (versioned) {
+                endpoint.enableVersioning(bucket);
+            }
+        }
+    }
+
+    @Override
+    public void store(FoundVersion version, Path file) {
+        StreamOrigin origin = version.origin();
+        transfers.upload(
+                file,
+                new Remote(origin.bucket(), origin.key()),
+                new Transfers.ObjectAttributes(
+                        version.storageClass(),
+                        origin.headers(),
+                        origin.userMetadata(),
+                        origin.tags()));
+    }
+
+    @Override
+    public Path scratch() {
+        return scratch;
+    }
+
+    @Override
+    public void close() throws IOException {
+        transfers.close();
+        endpoint.close();
+        DirectoryTree.delete(scratch);
+    }
+}

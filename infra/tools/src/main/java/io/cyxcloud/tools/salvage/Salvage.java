@@ -1,0 +1,229 @@
+package io.cyxcloud.tools.salvage;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cyxcloud.events.chunk.PlacementEvent;
+import io.cyxcloud.events.chunk.ShardEvent;
+import io.cyxcloud.events.object.Encryption;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.ingest.DataPath;
+import io.cyxcloud.ingest.InlineBodies;
+import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.api.IngestConfig;
+import io.cyxcloud.ingest.api.StreamReader;
+import io.cyxcloud.ingest.keys.KeyChoice;
+import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.ingest.shards.DataPathLog;
+import io.cyxcloud.tools.salvage.StreamLabelScanner.Coding;
+import io.cyxcloud.tools.salvage.core.FoundObject;
+import io.cyxcloud.tools.salvage.core.FoundStream;
+import io.cyxcloud.tools.salvage.core.FoundVersion;
+import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+
+/**
+ * Restores objects from the disks of stopped nodes, using the normal read path. Blocking; an
+ * instance supports one run.
+ */
+public final class Salvage implements AutoCloseable {
+    private static final int PARALLELISM = 8;
+
+    private final OfflineDisks disks;
+    private final InlineBodies inlineBodies;
+    private final List<Coding> codings = new ArrayList<>();
+    private final Consumer<String> progress;
+    private final LongAdder versions = new LongAdder();
+    private final LongAdder bytes = new LongAdder();
+    private final LongAdder failed = new LongAdder();
+
+    /**
+     * Selects the objects to restore.
+     *
+     * @param buckets the bucket names; empty for all buckets
+     * @param allVersions whether to restore older versions too
+     */
+    public record Selection(Set<String> buckets, boolean allVersions) {
+        public Selection {
+            buckets = Set.copyOf(buckets);
+        }
+    }
+
+    /**
+     * Opens all disks under the given directories.
+     *
+     * @param progress receives progress lines
+     */
+    public Salvage(List<Path> directories, KeyRing keys, Consumer<String> progress)
+            throws IOException {
+        this.disks = OfflineDisks.open(directories, progress);
+        this.progress = progress;
+        for (StorageClass storageClass : StorageClass.ALL) {
+            ChunkDirectory directory = disks.directory(storageClass);
+            DataPath path =
+                    new DataPath(
+                            IngestConfig.DEFAULT, directory, disks, keys, new NoOpLog(), "salvage");
+            codings.add(new Coding(storageClass, directory, path));
+        }
+        this.inlineBodies = new InlineBodies(keys);
+    }
+
+    /** Restores the selected objects to the target. */
+    public SalvageReport run(Selection selection, SalvageTarget target) throws IOException {
+        progress.accept("reading stream labels on %d disks".formatted(disks.count()));
+        StreamLabelScanner scanner = new StreamLabelScanner(disks, codings, progress);
+        List<FoundStream> streams = scanner.run();
+        Optional<LoggedObjects> logged = LogCopies.read(disks.directories(), progress);
+        try {
+            List<FoundVersion> small = logged.map(LoggedObjects::versions).orElse(List.of());
+            List<FoundObject> objects = select(selection, FoundObject.of(streams, small));
+            progress.accept(
+                    "found %,d objects in %,d streams and %,d bodies in the log"
+                            .formatted(objects.size(), streams.size(), small.size()));
+            target.begin(new TreeSet<>(objects.stream().map(FoundObject::bucket).toList()));
+            restore(objects, logged.orElse(null), target);
+            return new SalvageReport(
+                    scanner.streamCount(),
+                    scanner.unlabelledCount(),
+                    scanner.incompleteCount(),
+                    small.size(),
+                    objects.size(),
+                    versions.sum(),
+                    bytes.sum(),
+                    failed.sum());
+        } finally {
+            if (logged.isPresent()) {
+                logged.get().close();
+            }
+        }
+    }
+
+    private static List<FoundObject> select(Selection selection, List<FoundObject> objects) {
+        return objects.stream()
+                .filter(object ->
+                        selection.buckets().isEmpty()
+                                || selection.buckets().contains(object.bucket()))
+                .map(object -> selection.allVersions() ? object : object.newest())
+                .toList();
+    }
+
+    private void restore(
+            List<FoundObject> objects, @Nullable LoggedObjects logged, SalvageTarget target) {
+        try (ExecutorService workers =
+                Executors.newFixedThreadPool(PARALLELISM, Thread.ofVirtual().factory())) {
+            objects.forEach(object ->
+                    workers.execute(() ->
+                            object.versions()
+                                    .forEach(version -> restore(version, logged, target))));
+        }
+    }
+
+    private void restore(
+            FoundVersion version, @Nullable LoggedObjects logged, SalvageTarget target) {
+        Path file = target.scratch().resolve("." + UUID.randomUUID() + ".part");
+        try {
+            switch (version.body()) {
+                case Streamed(List<StreamManifest> streams) -> write(version, streams, file);
+                case Inline body ->
+                        Files.write(
+                                file,
+                                inlineBodies
+                                        .with(key(version))
+                                        .decrypt(requireNonNull(logged).withBytes(body)));
+            }
+            target.store(version, file);
+            versions.increment();
+            bytes.add(version.sizeBytes());
+        } catch (IOException | RuntimeException e) {
+            failed.increment();
+            progress.accept("not restored: " + version + ": " + e.getMessage());
+        } finally {
+            delete(file);
+        }
+    }
+
+    private void write(FoundVersion version, List<StreamManifest> streams, Path file)
+            throws IOException {
+        StreamReader reader = reader(version);
+        try (FileChannel out =
+                FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            reader.read(streams, 0, version.sizeBytes(), part -> append(part, out));
+        }
+    }
+
+    private static void append(ByteBuf part, FileChannel out) throws IOException {
+        try {
+            while (part.isReadable()) {
+                var _ = part.readBytes(out, part.readableBytes());
+            }
+        } finally {
+            part.release();
+        }
+    }
+
+    private StreamReader reader(FoundVersion version) {
+        return codings.stream()
+                .filter(code -> code.storageClass().name().equals(version.storageClass()))
+                .findFirst()
+                .orElseThrow()
+                .path()
+                .reader()
+                .with(key(version));
+    }
+
+    private static KeyChoice key(FoundVersion version) {
+        return switch (version.origin().encryption()) {
+            case null -> KeyChoice.DEFAULT;
+            case Encryption.KmsEncryption named -> KeyChoice.named(named.name(), named.context());
+            case Encryption.CustomerKeyEncryption _ ->
+                    throw new IllegalStateException(
+                            "it is encrypted with a customer-provided key (SSE-C)");
+        };
+    }
+
+    private void delete(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            progress.accept("could not delete " + file + ": " + e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        disks.close();
+    }
+
+    /** Discards events, because salvage runs without an event log. */
+    private static final class NoOpLog implements DataPathLog {
+        @Override
+        public CompletableFuture<?> append(PlacementEvent event) {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public CompletableFuture<?> append(ShardEvent event) {
+            return CompletableFuture.completedFuture(null);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.cyxcloud.tools.salvage;
+
+/**
+ * The result of a salvage run.
+ *
+ * @param streamCount streams that have shards
+ * @param unlabelledCount streams without a readable label, because they predate labels or use
+ *     another key file
+ * @param incompleteCount truncated streams, from interrupted writes or lost final chunks
+ * @param loggedCount inline versions found in a copy of the log
+ * @param objectCount objects assembled from the inline versions and the remaining streams
+ * @param versionCount versions restored
+ * @param byteCount bytes restored
+ * @param failedCount versions that could not be restored; each was reported
+ */
+public record SalvageReport(
+        long streamCount,
+        long unlabelledCount,
+        long incompleteCount,
+        long loggedCount,
+        long objectCount,
+        long versionCount,
+        long byteCount,
+        long failedCount) {
+    /** Returns whether every identified version was restored. */
+    public boolean isComplete() {
+        return failedCount == 0;
+    }
+}

@@ -1,0 +1,102 @@
+package io.cyxcloud.tools.salvage;
+
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.ingest.DataPath;
+import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.read.LabelReader.LabelledChunk;
+import io.cyxcloud.tools.salvage.core.FoundStream;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Reads the label of every stream on the disks. Only the label records a stream's erasure code, so
+ * the scanner tries every code. Uses about 1 KiB of memory per stream found. Not thread-safe.
+ */
+final class StreamLabelScanner {
+    /** A storage class and a data path that decodes its chunks. */
+    record Coding(StorageClass storageClass, ChunkDirectory directory, DataPath path) {}
+
+    private final OfflineDisks disks;
+    private final List<Coding> codings;
+    private final Consumer<String> progress;
+    private final List<FoundStream> found = new ArrayList<>();
+    private long streamCount;
+    private long unlabelledCount;
+    private long incompleteCount;
+    private boolean keyErrorReported;
+
+    StreamLabelScanner(OfflineDisks disks, List<Coding> codings, Consumer<String> progress) {
+        this.disks = disks;
+        this.codings = codings;
+        this.progress = progress;
+    }
+
+    /** Scans all streams and returns the complete, labelled ones. */
+    List<FoundStream> run() throws IOException {
+        Optional<StreamId> stream = disks.nextStream(Optional.empty());
+        while (stream.isPresent()) {
+            streamCount++;
+            inspect(stream.get());
+            stream = disks.nextStream(stream);
+        }
+        return List.copyOf(found);
+    }
+
+    long streamCount() {
+        return streamCount;
+    }
+
+    long unlabelledCount() {
+        return unlabelledCount;
+    }
+
+    long incompleteCount() {
+        return incompleteCount;
+    }
+
+    private void inspect(StreamId stream) throws IOException {
+        int end = disks.lastChunk(stream);
+        for (Coding coding : codings) {
+            LabelledChunk last = read(coding, stream, end);
+            if (last == null) {
+                continue;
+            }
+            if (last.last()) {
+                var manifest = last.label().manifest(stream, end, last.plainBytes());
+                found.add(new FoundStream(manifest, last.label()));
+            } else {
+                incompleteCount++;
+            }
+            return;
+        }
+        unlabelledCount++;
+    }
+
+    /** Reads the chunk's label assuming the given code. Returns null if that yields no label. */
+    private @Nullable LabelledChunk read(Coding coding, StreamId stream, int chunk)
+            throws IOException {
+        ChunkLocation location = coding.directory().locate(stream, chunk, 1).getFirst();
+        try {
+            return coding.path().labels().read(location).orElse(null);
+        } catch (IngestException e) {
+            if (e.kind() != IngestException.Kind.UNREADABLE && !keyErrorReported) {
+                keyErrorReported = true;
+                progress.accept(
+                        "cannot read stream "
+                                + stream
+                                + " (others may be affected too): "
+                                + e.getMessage());
+            }
+            return null;
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.cyxcloud.tools.salvage.core;
+
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.StreamOrigin;
+
+import java.util.List;
+
+/**
+ * An object version reconstructed from stream labels or from the log.
+ *
+ * @param origin the object that its first stream was written for
+ * @param body one stream per part, or an inline body without its bytes
+ * @param timestampMs when its last stream was started, in Unix ms
+ */
+public record FoundVersion(
+        StreamOrigin origin, String storageClass, ObjectBody body, long timestampMs) {
+    /** Builds a version from a single stream, or from an upload's parts in order. */
+    static FoundVersion of(List<FoundStream> streams) {
+        FoundStream first = streams.getFirst();
+        return new FoundVersion(
+                first.label().origin(),
+                first.label().storageClass(),
+                new ObjectBody.Streamed(streams.stream().map(FoundStream::manifest).toList()),
+                streams.stream().mapToLong(stream -> stream.label().atMs()).max().orElseThrow());
+    }
+
+    public long sizeBytes() {
+        return body.lengthBytes();
+    }
+
+    @Override
+    public String toString() {
+        return origin.bucket() + "/" + origin.key();
+    }
+}

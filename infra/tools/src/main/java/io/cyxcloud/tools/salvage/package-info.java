@@ -1,0 +1,5 @@
+/** Recovers objects from the nodes' disks when the log and all its exports are lost. */
+@NullMarked
+package io.cyxcloud.tools.salvage;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,74 @@
+package io.cyxcloud.tools.transfer;
+
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.tools.transfer.TransferLocation.Local;
+import io.cyxcloud.tools.transfer.TransferLocation.Remote;
+import io.cyxcloud.tools.transfer.core.TransferItem;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Recursively lists a local directory or an S3 prefix, sorted by name. Blocking. */
+final class TransferListing {
+    /** Items are held in memory, at a few hundred bytes each. */
+    private static final int ITEMS_MAX = 1_000_000;
+
+    private final SortedMap<String, TransferItem> items = new TreeMap<>();
+    private final TransferLocation place;
+
+    private TransferListing(TransferLocation place) {
+        this.place = place;
+    }
+
+    /** Lists a location. The result is empty if the directory or prefix does not exist. */
+    static SortedMap<String, TransferItem> of(TransferLocation place, S3Endpoint endpoint)
+            throws IOException {
+        TransferListing listing = new TransferListing(place);
+        switch (place) {
+            case Local(Path path) -> listing.walk(path);
+            case Remote remote -> {
+                Remote directory = remote.asDirectory();
+                endpoint.list(directory, item -> listing.add(directory, item));
+            }
+        }
+        return listing.items;
+    }
+
+    private void add(Remote directory, TransferItem item) {
+        String name = item.name().substring(directory.key().length());
+        if (!name.isEmpty() && !name.endsWith("/")) { // Skip directory markers.
+            add(new TransferItem(name, item.sizeBytes(), item.modifiedMs()));
+        }
+    }
+
+    private void walk(Path root) throws IOException {
+        if (!Files.exists(root)) {
+            return;
+        }
+        try (Stream<Path> tree = Files.walk(root)) {
+            for (Path file : (Iterable<Path>) tree.filter(Files::isRegularFile)::iterator) {
+                add(
+                        new TransferItem(
+                                root.relativize(file).toString().replace('\\', '/'),
+                                Files.size(file),
+                                Files.getLastModifiedTime(file).toMillis()));
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private void add(TransferItem item) {
+        if (items.size() == ITEMS_MAX) {
+            throw new OperatorException(
+                    "%s has more than %,d files; transfer its subdirectories separately"
+                            .formatted(place, ITEMS_MAX));
+        }
+        items.put(item.name(), item);
+    }
+}

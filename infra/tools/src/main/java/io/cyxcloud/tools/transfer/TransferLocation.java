@@ -1,0 +1,79 @@
+package io.cyxcloud.tools.transfer;
+
+import io.cyxcloud.server.error.OperatorException;
+
+import java.nio.file.Path;
+
+/** A source or destination given on the command line: a local path or {@code s3://BUCKET/KEY}. */
+public sealed interface TransferLocation {
+    String S3_SCHEME = "s3://";
+
+    /** A file or a directory. */
+    record Local(Path path) implements TransferLocation {
+        @Override
+        public String toString() {
+            return path.toString();
+        }
+    }
+
+    /**
+     * An object or a key prefix.
+     *
+     * @param key empty for the entire bucket
+     */
+    record Remote(String bucket, String key) implements TransferLocation {
+        @Override
+        public String toString() {
+            return S3_SCHEME + bucket + "/" + key;
+        }
+
+        /** Returns this location with a trailing slash, unless it is the entire bucket. */
+        public Remote asDirectory() {
+            return key.isEmpty() || key.endsWith("/") ? this : new Remote(bucket, key + "/");
+        }
+    }
+
+    static TransferLocation parse(String text) {
+        return text.startsWith(S3_SCHEME) ? remote(text) : new Local(Path.of(text));
+    }
+
+    static Remote remote(String text) {
+        String rest = text.startsWith(S3_SCHEME) ? text.substring(S3_SCHEME.length()) : "";
+        int slash = rest.indexOf('/');
+        String bucket = slash < 0 ? rest : rest.substring(0, slash);
+        if (bucket.isEmpty()) {
+            throw new OperatorException(
+                    "'" + text + "' has no bucket name: expected s3://BUCKET/KEY");
+        }
+        return new Remote(bucket, slash < 0 ? "" : rest.substring(slash + 1));
+    }
+
+    /**
+     * Resolves a relative name against this location.
+     *
+     * @throws OperatorException if the name escapes a local directory
+     */
+    default TransferLocation resolve(String name) {
+        return switch (this) {
+            case Remote remote -> new Remote(remote.bucket, remote.asDirectory().key + name);
+            case Local(Path path) -> {
+                Path directory = path.toAbsolutePath().normalize();
+                Path found = directory.resolve(name).normalize();
+                if (found.equals(directory) || !found.startsWith(directory)) {
+                    throw new OperatorException(
+                            "'" + name + "' is not a valid file name inside " + path);
+                }
+                yield new Local(found);
+            }
+        };
+    }
+
+    /** Returns the last segment of the path or key. */
+    default String fileName() {
+        return switch (this) {
+            case Remote remote -> remote.key.substring(remote.key.lastIndexOf('/') + 1);
+            case Local(Path path) ->
+                    String.valueOf(path.toAbsolutePath().normalize().getFileName());
+        };
+    }
+}

@@ -1,0 +1,14 @@
+package io.cyxcloud.tools.transfer.core;
+
+/**
+ * A file or an object in a listing.
+ *
+ * @param name the slash-separated path relative to the listed location
+ * @param modifiedMs the modification time, in Unix ms
+ */
+public record TransferItem(String name, long sizeBytes, long modifiedMs) {
+    /** Returns whether a copy is up to date, meaning that it has the same size and is not older. */
+    boolean isUpToDateCopy(TransferItem copy) {
+        return copy.sizeBytes == sizeBytes && copy.modifiedMs >= modifiedMs;
+    }
+}

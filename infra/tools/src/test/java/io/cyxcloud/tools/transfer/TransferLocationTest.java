@@ -1,0 +1,42 @@
+package io.cyxcloud.tools.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.tools.transfer.TransferLocation.Local;
+import io.cyxcloud.tools.transfer.TransferLocation.Remote;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.file.Path;
+
+class TransferLocationTest {
+    @Test
+    void parsesS3AndLocalLocations() {
+        assertThat(TransferLocation.parse("s3://b")).isEqualTo(new Remote("b", ""));
+        assertThat(TransferLocation.parse("s3://b/a/c.txt")).isEqualTo(new Remote("b", "a/c.txt"));
+        assertThat(TransferLocation.parse("a/b")).isEqualTo(new Local(Path.of("a/b")));
+        assertThatThrownBy(() -> TransferLocation.parse("s3:///a"))
+                .isInstanceOf(OperatorException.class);
+    }
+
+    @Test
+    void joinsPrefixAndNameWithSlash() {
+        assertThat(new Remote("b", "").resolve("c")).isEqualTo(new Remote("b", "c"));
+        assertThat(new Remote("b", "a").resolve("c")).isEqualTo(new Remote("b", "a/c"));
+        assertThat(new Remote("b", "a/").resolve("c")).isEqualTo(new Remote("b", "a/c"));
+    }
+
+    @Test
+    void rejectsPathTraversal() {
+        Path here = Path.of("").toAbsolutePath();
+        assertThat(new Local(Path.of(".")).resolve("a/b"))
+                .isEqualTo(new Local(here.resolve("a/b")));
+        for (String name : new String[] {"../x", "/etc/passwd", "a/../../x", ".", "a/.."}) {
+            assertThatThrownBy(() -> new Local(Path.of(".")).resolve(name))
+                    .as(name)
+                    .isInstanceOf(OperatorException.class);
+        }
+    }
+}

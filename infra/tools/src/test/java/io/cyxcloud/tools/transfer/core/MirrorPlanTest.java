@@ -1,0 +1,43 @@
+package io.cyxcloud.tools.transfer.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+class MirrorPlanTest {
+    @Test
+    void copiesMissingResizedAndOlderItems() {
+        SortedMap<String, TransferItem> source =
+                items(
+                        new TransferItem("same", 5, 100),
+                        new TransferItem("newer there", 5, 100),
+                        new TransferItem("older there", 5, 100),
+                        new TransferItem("other size", 5, 100),
+                        new TransferItem("missing", 7, 100));
+        SortedMap<String, TransferItem> target =
+                items(
+                        new TransferItem("same", 5, 100),
+                        new TransferItem("newer there", 5, 101),
+                        new TransferItem("older there", 5, 99),
+                        new TransferItem("other size", 6, 200),
+                        new TransferItem("surplus", 1, 1));
+        MirrorPlan plan = MirrorPlan.of(source, target);
+        assertThat(plan.copies())
+                .extracting(TransferItem::name)
+                .containsExactly("missing", "older there", "other size");
+        assertThat(plan.surplus()).extracting(TransferItem::name).containsExactly("surplus");
+        assertThat(plan.sameCount()).isEqualTo(2);
+        assertThat(plan.copyBytes()).isEqualTo(17);
+    }
+
+    private static SortedMap<String, TransferItem> items(TransferItem... items) {
+        SortedMap<String, TransferItem> byName = new TreeMap<>();
+        for (TransferItem item : items) {
+            byName.put(item.name(), item);
+        }
+        return byName;
+    }
+}

@@ -1,0 +1,43 @@
+package io.cyxcloud.ingest.api;
+
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamId;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Chooses nodes for new chunks and locates existing ones. Thread-safe; calls may block. */
+public interface ChunkDirectory {
+    /**
+     * Chooses the nodes for a new chunk.
+     *
+     * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_NODES} if the cluster lacks k
+     *     + m distinct nodes within the storage class's limits
+     */
+    ChunkTarget choose(ChunkId chunk, StorageClass storageClass);
+
+    /**
+     * Returns chunk locations in index order, omitting unknown chunks. Linearizable: includes every
+     * chunk whose placement was acknowledged before the call.
+     */
+    List<ChunkLocation> locate(StreamId stream, int firstChunk, int chunkCount);
+
+    /** Returns a view that may return stale locations. See {@link StreamReader#staleOk}. */
+    default ChunkDirectory staleOk() {
+        return this;
+    }
+
+    /**
+     * Returns the time used for leases in Unix ms: the best known estimate of the event log's time.
+     */
+    default long leaseClockMs() {
+        return System.currentTimeMillis();
+    }
+
+    /** Returns the node's entry in the current cluster map. */
+    Optional<NodeInfo> node(NodeId id);
+}

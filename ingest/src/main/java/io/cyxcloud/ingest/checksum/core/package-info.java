@@ -1,0 +1,5 @@
+/** CRC64NVME and multi-buffer MD5 kernels. Pure. */
+@NullMarked
+package io.cyxcloud.ingest.checksum.core;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,21 @@
+package io.cyxcloud.ingest.crypto;
+
+import io.cyxcloud.events.value.WrappedKey;
+
+/** Wraps data keys with a key-encryption key that it never exposes. Thread-safe. */
+public interface KeyProvider {
+    /**
+     * Wraps a data key with the current key-encryption key and generates a nonce prefix for it.
+     *
+     * @throws io.cyxcloud.ingest.error.IngestException {@code KEY}
+     */
+    WrappedKey wrap(DataKey key);
+
+    /**
+     * Unwraps a data key, which the caller must close.
+     *
+     * @throws io.cyxcloud.ingest.error.IngestException {@code KEY} if the key-encryption key is
+     *     unknown or the wrapped key is damaged
+     */
+    DataKey unwrap(WrappedKey wrapped);
+}

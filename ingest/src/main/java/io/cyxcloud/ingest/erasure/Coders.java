@@ -1,0 +1,65 @@
+package io.cyxcloud.ingest.erasure;
+
+import io.cyxcloud.ingest.erasure.core.Coder;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the erasure coders available on this machine. Their ranking is based on measurements in
+ * {@code docs/DECISIONS.md}. Thread-safe.
+ */
+public final class Coders {
+    /**
+     * The system property that selects a coder: {@code wide}, {@code isal}, {@code narrow} or
+     * {@code scalar}. The default, {@code auto}, selects the fastest.
+     */
+    public static final String PROPERTY = "cyxcloud.rs.kernel";
+
+    private static final String AUTO = "auto";
+
+    private static final List<Coder> AVAILABLE = find(CpuFlags.read());
+    private static final Coder CHOSEN = choose(AVAILABLE, System.getProperty(PROPERTY, AUTO));
+
+    private Coders() {}
+
+    /** Returns the available coders, fastest first. The list is never empty. */
+    public static List<Coder> available() {
+        return AVAILABLE;
+    }
+
+    /** Returns the coder named by {@link #PROPERTY}, or the fastest by default. */
+    public static Coder chosen() {
+        return CHOSEN;
+    }
+
+    static Coder choose(List<Coder> available, String name) {
+        if (name.equals(AUTO)) {
+            return available.getFirst();
+        }
+        return available.stream()
+                .filter(coder -> coder.name().equals(name))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                PROPERTY
+                                        + ": coder '"
+                                        + name
+                                        + "' is not available on this machine; use one of "
+                                        + available.stream()
+                                                .map(Coder::name)
+                                                .collect(Collectors.joining(", "))));
+    }
+
+    static List<Coder> find(CpuFlags flags) {
+        List<Coder> coders = new ArrayList<>();
+        if (flags.hasWideByteShuffle()) {
+            Coder.wide().ifPresent(coders::add);
+        }
+        IsalLibrary.coder().ifPresent(coders::add);
+        Coder.narrow().ifPresent(coders::add);
+        coders.add(Coder.scalar());
+        return List.copyOf(coders);
+    }
+}

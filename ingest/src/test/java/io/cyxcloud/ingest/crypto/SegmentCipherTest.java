@@ -1,0 +1,104 @@
+package io.cyxcloud.ingest.crypto;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.StreamId;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+
+class SegmentCipherTest {
+    private static final Bytes PREFIX = Bytes.ofHex("0102030405060708");
+    private static final StreamId STREAM = new StreamId(new UUID(1, 2));
+
+    private final DataKey key = DataKey.generate();
+    private final SegmentCipher cipher = SegmentCipher.ofStream(key, PREFIX, STREAM);
+
+    private byte[] encrypt(long segment, boolean last, byte[] plain) {
+        ByteBuffer encrypted = ByteBuffer.allocate(plain.length + SegmentCipher.TAG_BYTES);
+        cipher.encrypt(segment, last, ByteBuffer.wrap(plain), encrypted);
+        assertThat(encrypted.hasRemaining()).isFalse();
+        return encrypted.array();
+    }
+
+    private static boolean decrypts(
+            SegmentCipher by, long segment, boolean last, byte[] encrypted) {
+        return by.decrypt(
+                segment, last, ByteBuffer.wrap(encrypted), ByteBuffer.allocate(encrypted.length));
+    }
+
+    @Test
+    void roundTripsSegments() {
+        long seed = Long.getLong("seed", System.nanoTime());
+        System.out.println("seed " + seed);
+        Random random = new Random(seed);
+        for (int size : new int[] {0, 1, 15, 16, 17, 65_536, random.nextInt(65_536)}) {
+            byte[] plain = new byte[size];
+            random.nextBytes(plain);
+            byte[] encrypted = encrypt(size, size % 2 == 0, plain);
+            ByteBuffer direct = ByteBuffer.allocateDirect(size);
+            assertThat(cipher.decrypt(size, size % 2 == 0, ByteBuffer.wrap(encrypted), direct))
+                    .isTrue();
+            assertThat(direct.flip()).isEqualTo(ByteBuffer.wrap(plain));
+        }
+    }
+
+    @Test
+    void detectsEveryFlippedBit() {
+        byte[] encrypted = encrypt(3, false, new byte[] {1, 2, 3, 4, 5});
+        for (int bit = 0; bit < encrypted.length * 8; bit++) {
+            byte[] flipped = encrypted.clone();
+            flipped[bit / 8] ^= (byte) (1 << (bit % 8));
+            assertThat(decrypts(cipher, 3, false, flipped)).as("bit %d", bit).isFalse();
+        }
+    }
+
+    @Test
+    void detectsReorderingTruncationAndWrongLastFlag() {
+        byte[] encrypted = encrypt(3, false, new byte[100]);
+        assertThat(decrypts(cipher, 3, false, encrypted)).isTrue();
+        assertThat(decrypts(cipher, 2, false, encrypted)).isFalse();
+        assertThat(decrypts(cipher, 4, false, encrypted)).isFalse();
+        // stream truncated after this segment
+        assertThat(decrypts(cipher, 3, true, encrypted)).isFalse();
+        // stream extended past its last segment
+        assertThat(decrypts(cipher, 9, false, encrypt(9, true, new byte[100]))).isFalse();
+        assertThat(decrypts(cipher, 3, false, java.util.Arrays.copyOf(encrypted, 99))).isFalse();
+        assertThat(decrypts(cipher, 3, false, new byte[15])).isFalse();
+    }
+
+    @Test
+    void segmentsCannotBeMovedBetweenStreams() {
+        byte[] encrypted = encrypt(0, true, new byte[100]);
+        StreamId other = new StreamId(new UUID(1, 3));
+        Bytes otherPrefix = Bytes.ofHex("0102030405060709");
+        assertThat(decrypts(SegmentCipher.ofStream(key, PREFIX, other), 0, true, encrypted))
+                .isFalse();
+        assertThat(decrypts(SegmentCipher.ofStream(key, otherPrefix, STREAM), 0, true, encrypted))
+                .isFalse();
+        assertThat(
+                        decrypts(
+                                SegmentCipher.ofStream(DataKey.generate(), PREFIX, STREAM),
+                                0,
+                                true,
+                                encrypted))
+                .isFalse();
+    }
+
+    @Test
+    void noncesDoNotRepeat() {
+        // With the same plaintext and key, equal ciphertexts would reveal equal nonces.
+        Set<Bytes> seen = new HashSet<>();
+        long[] segments = {0, 1, 2, 255, 256, 65_535, 65_536, (1L << 31) - 2, (1L << 31) - 1};
+        for (long segment : segments) {
+            assertThat(seen.add(Bytes.copyOf(encrypt(segment, false, new byte[32])))).isTrue();
+            assertThat(seen.add(Bytes.copyOf(encrypt(segment, true, new byte[32])))).isTrue();
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.cyxcloud.placement.api;
+
+import io.cyxcloud.events.query.Expiry;
+import io.cyxcloud.events.state.MarkerRow;
+import io.cyxcloud.events.state.ObjectRow;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The result of a version lookup: an object, a delete marker, or nothing.
+ *
+ * @param versioned whether the bucket is or was versioned
+ * @param expiry when a lifecycle rule expires the current version; null if never, or if a specific
+ *     version was requested
+ * @param erasedMs the log time of the key's last erasure in Unix ms, if an as-of read for an
+ *     earlier time found nothing; otherwise 0
+ * @param latestTags for an as-of read: the latest tags of the version found and the tags of the
+ *     key's current object, where they differ from the row's; otherwise empty
+ */
+public record FoundVersion(
+        @Nullable ObjectRow row,
+        @Nullable MarkerRow marker,
+        boolean versioned,
+        @Nullable Expiry expiry,
+        long erasedMs,
+        List<Map<String, String>> latestTags) {
+    public FoundVersion {
+        latestTags = List.copyOf(latestTags);
+    }
+}

@@ -1,0 +1,231 @@
+package io.cyxcloud.placement.api;
+
+import io.cyxcloud.events.bucket.BucketCommand;
+import io.cyxcloud.events.bucket.BucketRules;
+import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.query.BucketReply;
+import io.cyxcloud.events.query.ListQuery;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.events.query.ObjectPage;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.PartPage;
+import io.cyxcloud.events.query.StoredSize;
+import io.cyxcloud.events.query.UploadPage;
+import io.cyxcloud.events.query.UploadsQuery;
+import io.cyxcloud.events.query.VersionPage;
+import io.cyxcloud.events.query.VersionsQuery;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.state.SettingRow;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.UploadId;
+import io.cyxcloud.events.value.VersionName;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/**
+ * Provides access to the metadata of buckets, objects, uploads and chunks. Calls block (they are
+ * meant for virtual threads) and are linearizable. Thread-safe.
+ *
+ * <p>A call throws {@link MetadataUnavailableException} if the client's deadline expires.
+ * Rejections are returned as replies.
+ *
+ * <p>Object calls take a bucket id returned by {@link #bucket} or {@link #resolve} of the same
+ * instance. If that bucket has since been deleted, they continue in the bucket that now has its
+ * name. If there is none, reads throw {@link NoSuchBucketException} and commands are rejected with
+ * {@code NO_SUCH_BUCKET}. They never return {@code BUCKET_SEALED}.
+ */
+public interface Metadata extends AutoCloseable {
+    /** Returns the bucket with this name, if it exists. */
+    Optional<BucketRow> bucket(String name);
+
+    /**
+     * Returns the bucket with this name, from a cache if possible. The result is suitable for
+     * object calls, which detect a deleted bucket, but does not prove that the bucket exists.
+     */
+    Optional<BucketRow> resolve(String name);
+
+    /**
+     * Returns one page of buckets, sorted by name. The cost does not depend on other owners'
+     * buckets.
+     */
+    BucketsResponse buckets(FindBuckets query);
+
+    /**
+     * Returns all pages from {@code first} on. Each page is fetched lazily with its own deadline. A
+     * bucket that exists during the entire iteration appears exactly once.
+     *
+     * @param first the first query, with a page size of at least 1
+     */
+    default Stream<List<BucketRow>> bucketPages(FindBuckets first) {
+        if (first.countMax() == 0) {
+            throw new IllegalArgumentException("a page size of 0 makes no progress");
+        }
+        BucketsResponse end = new BucketsResponse(List.of(), false, 0);
+        return Stream.iterate(
+                        buckets(first),
+                        page -> !page.rows().isEmpty(),
+                        page ->
+                                page.truncated()
+                                        ? buckets(first.pageAfter(page.rows().getLast().name()))
+                                        : end)
+                .map(BucketsResponse::rows);
+    }
+
+    /**
+     * Appends the command and waits for its outcome. Versioning and object lock changes are in
+     * effect when this returns, for every later write through any gateway. Use {@link
+     * #deleteBucket} for deletion.
+     */
+    BucketReply execute(BucketCommand command);
+
+    /** Returns the bucket's versioning and object lock rules, if the bucket exists. */
+    Optional<BucketRules> rules(String name);
+
+    /** Returns a bucket's configuration document, if it is set. */
+    Optional<SettingRow> setting(String name, BucketSetting setting);
+
+    /**
+     * Deletes an empty bucket by running the fencing protocol. May be rejected with {@code
+     * NO_SUCH_BUCKET}, {@code BUCKET_NOT_EMPTY}, or {@code DELETION_SUPERSEDED} if another deletion
+     * is in progress.
+     */
+    BucketReply deleteBucket(String name);
+
+    /** Appends the command and waits for its outcome. */
+    ObjectReply execute(ObjectCommand.ForKey command);
+
+    /**
+     * Returns the estimated log time, on which leases are based, in Unix ms. This is the local
+     * clock unless a rejection showed that the log is ahead.
+     */
+    default long logMs() {
+        return System.currentTimeMillis();
+    }
+
+    /** Returns the current version of an object, if there is one. */
+    default Optional<ObjectRow> object(BucketId bucket, String key) {
+        return Optional.ofNullable(find(bucket, key, null).row());
+    }
+
+    /** Returns the given version, or the current version if {@code version} is null. */
+    FoundVersion find(BucketId bucket, String key, @Nullable VersionName version);
+
+    /**
+     * Returns the object that was current at a log time (Unix ms). The result reflects exactly the
+     * commands appended at or before that time. Finds nothing if the current version was a delete
+     * marker.
+     *
+     * @throws OutOfHistoryException if the time is before the history window
+     */
+    FoundVersion findAsOf(BucketId bucket, String key, long timeMs);
+
+    /**
+     * Returns the timestamp of the command at a position in {@code cyx.object-commands}, in Unix
+     * ms, or empty if there is none.
+     */
+    default OptionalLong timeMs(LogPosition position) {
+        return OptionalLong.empty();
+    }
+
+    /** Returns the total stored size of the given buckets. */
+    default StoredSize size(List<BucketId> buckets) {
+        throw new UnsupportedOperationException("this implementation does not track sizes");
+    }
+
+    /** Returns the history that all partitions retain. */
+    default RetainedHistory history() {
+        throw new UnsupportedOperationException("this implementation does not retain history");
+    }
+
+    /** Returns a page of the bucket's versions, merged from all partitions. */
+    VersionPage versions(VersionsQuery query);
+
+    /** Returns a page of the bucket's objects, merged from all partitions. */
+    ObjectPage list(ListQuery query);
+
+    /**
+     * Returns the page that {@link #list} would have returned at a log time (Unix ms).
+     *
+     * @throws OutOfHistoryException if the time is before the history window
+     */
+    ObjectPage listAsOf(ListQuery query, long timeMs);
+
+    /**
+     * Returns an upload and its parts numbered above {@code afterPart}, if the upload is in
+     * progress.
+     *
+     * @param afterPart 0 to start at the first part
+     * @param partsMax 0 (only the upload itself) to 1000
+     */
+    Optional<PartPage> parts(
+            BucketId bucket, String key, UploadId upload, int afterPart, int partsMax);
+
+    /** Returns a page of the bucket's multipart uploads. */
+    UploadPage uploads(UploadsQuery query);
+
+    /**
+     * Returns the shard locations of a range of a stream's chunks, in chunk order. Unknown chunks
+     * are omitted.
+     *
+     * @param chunkCount 1 to 1000
+     */
+    List<ChunkLocation> chunks(StreamId stream, int firstChunk, int chunkCount);
+
+    /**
+     * Returns the number of chunk partitions. Callers of {@link #shardsOnNode} must query each of
+     * them.
+     */
+    default int chunkPartitions() {
+        throw new UnsupportedOperationException(
+                "this implementation does not track shards by node");
+    }
+
+    /**
+     * Returns a page of the shards that one chunk partition records for a node, ordered by stream
+     * (as unsigned bytes), chunk and shard index. It reflects all shard events appended before the
+     * call.
+     *
+     * @param partition 0 to {@link #chunkPartitions} - 1
+     * @param from the first chunk to scan; null to start at the beginning
+     * @param chunksMax the number of chunks to scan, 1 to 1000
+     */
+    default HeldShardsResponse shardsOnNode(
+            int partition, NodeId node, @Nullable ChunkId from, int chunksMax) {
+        throw new UnsupportedOperationException(
+                "this implementation does not track shards by node");
+    }
+
+    /**
+     * Returns a view pinned to one bucket. Its calls fail if that bucket is deleted, even if the
+     * name is reused. The view needs no closing.
+     */
+    default Metadata pinnedTo(BucketRow bucket) {
+        throw new UnsupportedOperationException("this implementation cannot be pinned to a bucket");
+    }
+
+    /**
+     * Returns a read-only view whose results may be stale. Owners respond from their current state
+     * without fetching the end offset, so reads work while the event log is unreachable. The view
+     * needs no closing.
+     */
+    default Metadata staleOk() {
+        return this;
+    }
+
+    @Override
+    void close();
+}

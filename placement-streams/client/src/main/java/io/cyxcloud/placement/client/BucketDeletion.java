@@ -1,0 +1,129 @@
+package io.cyxcloud.placement.client;
+
+import io.cyxcloud.events.bucket.BucketCommand.BeginBucketDeletion;
+import io.cyxcloud.events.bucket.BucketCommand.CancelBucketDeletion;
+import io.cyxcloud.events.bucket.BucketCommand.FinishBucketDeletion;
+import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
+import io.cyxcloud.events.object.ObjectCommand.UnfenceBucket;
+import io.cyxcloud.events.query.BucketReply;
+import io.cyxcloud.events.query.BucketReply.BucketDone;
+import io.cyxcloud.events.query.BucketReply.BucketRejected;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
+import io.cyxcloud.events.query.ObjectReply.PartitionFenced;
+import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.placement.client.routing.CommandExecutor;
+import io.cyxcloud.placement.client.routing.Deadline;
+import io.cyxcloud.placement.client.routing.RetryingQueryClient;
+
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/**
+ * Deletes a bucket by fencing it in every partition, provided that all of them are empty (DESIGN
+ * 5.5).
+ *
+ * <p>No acknowledged object is lost. A partition reports that it is empty and becomes fenced in a
+ * single step of its log. An object could only be written if the fence were lifted while the
+ * deletion can still finish. A fence is lifted only by a command for the same deletion. That
+ * command is sent only after the deletion was cancelled in the bucket's log (here), or after a
+ * writer saw the fence and then found that the deletion is no longer current ({@link
+ * FenceAwareWrites}). In both cases the deletion can no longer finish. Each deletion fences a
+ * partition once and lifts only fences known to be in the log. A late fence can therefore replace
+ * another deletion's fence but never remove it.
+ */
+final class BucketDeletion {
+    private final RetryingQueryClient client;
+    private final CommandExecutor commands;
+    private final Clock clock;
+
+    BucketDeletion(RetryingQueryClient client, CommandExecutor commands, Clock clock) {
+        this.client = client;
+        this.commands = commands;
+        this.clock = clock;
+    }
+
+    BucketReply delete(String name, Deadline deadline) {
+        DeletionId deletion = new DeletionId(UUID.randomUUID());
+        BucketReply begun =
+                commands.execute(
+                        new BeginBucketDeletion(newId(), name, deletion, clock.millis()), deadline);
+        return switch (begun) {
+            case BucketRejected rejected -> rejected;
+            case BucketDone(var row) -> decide(name, row.bucket(), deletion, deadline);
+        };
+    }
+
+    private BucketReply decide(
+            String name, BucketId bucket, DeletionId deletion, Deadline deadline) {
+        List<FenceResult> fenceResults = fence(bucket, deletion, deadline);
+        boolean allResponded = fenceResults.stream().allMatch(FenceResult::responded);
+        boolean empty = fenceResults.stream().allMatch(FenceResult::empty);
+        if (allResponded && empty) {
+            return commands.execute(
+                    new FinishBucketDeletion(newId(), name, deletion, clock.millis()), deadline);
+        }
+        BucketReply cancelled =
+                commands.execute(
+                        new CancelBucketDeletion(newId(), name, deletion, clock.millis()),
+                        deadline);
+        if (cancelled instanceof BucketRejected superseded) {
+            return superseded; // the other deletion now owns the fences
+        }
+        List<Supplier<ObjectReply>> unfences = new ArrayList<>();
+        for (FenceResult partition : fenceResults) {
+            if (partition.responded()) {
+                unfences.add(() ->
+                        commands.execute(
+                                new UnfenceBucket(newId(), bucket, deletion),
+                                partition.number(),
+                                deadline));
+            }
+        }
+        client.inParallel(unfences, deadline);
+        if (!allResponded) {
+            throw new MetadataUnavailableException(
+                    "a partition did not report whether the bucket is empty");
+        }
+        return new BucketRejected(Rejection.BUCKET_NOT_EMPTY, name);
+    }
+
+    private List<FenceResult> fence(BucketId bucket, DeletionId deletion, Deadline deadline) {
+        List<Supplier<FenceResult>> fences = new ArrayList<>();
+        for (int i = 0; i < commands.objectPartitions(); i++) {
+            int number = i;
+            fences.add(() -> fence(bucket, deletion, number, deadline));
+        }
+        return client.inParallel(fences, deadline);
+    }
+
+    private FenceResult fence(BucketId bucket, DeletionId deletion, int number, Deadline deadline) {
+        try {
+            ObjectReply reply =
+                    commands.execute(new FenceBucket(newId(), bucket, deletion), number, deadline);
+            return switch (reply) {
+                case PartitionFenced(boolean empty) -> new FenceResult(number, true, empty);
+                case ObjectWritten _, ObjectAccepted _, ObjectRejected _ ->
+                        throw new IllegalStateException(
+                                "unexpected reply to a fence command: " + reply);
+            };
+        } catch (MetadataUnavailableException e) {
+            return new FenceResult(number, false, false);
+        }
+    }
+
+    private static CommandId newId() {
+        return new CommandId(UUID.randomUUID());
+    }
+
+    private record FenceResult(int number, boolean responded, boolean empty) {}
+}

@@ -1,0 +1,95 @@
+package io.cyxcloud.placement.client;
+
+import io.cyxcloud.events.memory.BoundedMaps;
+import io.cyxcloud.events.query.MetadataQuery.FindBucket;
+import io.cyxcloud.events.query.MetadataResponse.BucketResponse;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.placement.client.routing.Deadline;
+import io.cyxcloud.placement.client.routing.RetryingQueryClient;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Resolves buckets by name and caches the results. Stale entries are harmless: a deleted bucket is
+ * fenced in every partition, and a caller that hits the fence calls {@link #successor}.
+ * Thread-safe.
+ */
+final class BucketDirectory {
+    static final int BUCKETS_CACHED_MAX = 10_000;
+
+    private final RetryingQueryClient client;
+    private final boolean followsNames;
+    private final Map<String, BucketRow> byName = bounded();
+    private final Map<BucketId, BucketRow> byId = bounded();
+
+    BucketDirectory(RetryingQueryClient client) {
+        this(client, true);
+    }
+
+    private BucketDirectory(RetryingQueryClient client, boolean followsNames) {
+        this.client = client;
+        this.followsNames = followsNames;
+    }
+
+    /** Returns a directory that knows this bucket and never follows its name to another bucket. */
+    static BucketDirectory pinnedTo(RetryingQueryClient client, BucketRow bucket) {
+        BucketDirectory directory = new BucketDirectory(client, false);
+        directory.cache(bucket);
+        return directory;
+    }
+
+    Optional<BucketRow> resolve(String name, Deadline deadline) {
+        BucketRow cached = byName.get(name);
+        if (cached == null) {
+            return find(name, deadline);
+        }
+        byId.put(cached.bucket(), cached); // a bucket in use must stay in both caches
+        return Optional.of(cached);
+    }
+
+    Optional<BucketRow> find(String name, Deadline deadline) {
+        Optional<BucketRow> row =
+                Optional.ofNullable(
+                        client.query(new FindBucket(name), BucketResponse.class, deadline).row());
+        row.ifPresentOrElse(this::cache, () -> byName.remove(name));
+        return row;
+    }
+
+    /**
+     * Returns the bucket that currently has this bucket's name, which may be the same bucket.
+     * Returns empty if there is none or if it has a different owner, because access to one does not
+     * imply access to the other.
+     *
+     * @throws MetadataUnavailableException if the bucket may have been evicted since the caller
+     *     resolved it; a retry resolves it again
+     */
+    Optional<BucketRow> successor(BucketId bucket, Deadline deadline) {
+        BucketRow known = byId.get(bucket);
+        if (known == null && byId.size() >= BUCKETS_CACHED_MAX) {
+            throw new MetadataUnavailableException(
+                    "bucket " + bucket + " was evicted from the cache during the request; retry");
+        }
+        return known == null
+                ? Optional.empty()
+                : find(known.name(), deadline)
+                        .filter(current -> followsNames || current.bucket().equals(bucket))
+                        .filter(current -> current.owner().equals(known.owner()));
+    }
+
+    void cache(BucketRow row) {
+        byName.put(row.name(), row);
+        byId.put(row.bucket(), row);
+    }
+
+    void invalidate(String name) {
+        byName.remove(name);
+    }
+
+    private static <K, V> Map<K, V> bounded() {
+        return Collections.synchronizedMap(BoundedMaps.lru(BUCKETS_CACHED_MAX));
+    }
+}

@@ -1,0 +1,80 @@
+package io.cyxcloud.placement.client;
+
+import io.cyxcloud.events.log.EventTail;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.placement.selection.core.Placement;
+import io.cyxcloud.placement.selection.core.PlacementChoice;
+
+import java.time.Duration;
+
+/**
+ * Tracks the cluster map. One thread tails the topic from the beginning and keeps the map with the
+ * highest epoch. Thread-safe.
+ */
+public final class ClusterView implements AutoCloseable {
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+    private final EventTail<ClusterMap> tail;
+    private final Thread thread;
+    private volatile ClusterMap map = ClusterMap.EMPTY;
+    private volatile Placement placement = Placement.over(ClusterMap.EMPTY);
+
+    /** Reads the existing maps, then starts tailing the topic. */
+    public ClusterView(KafkaAccess kafka) {
+        this.tail = new EventTail<>(kafka, Topics.CLUSTER_MAP, EventTail.From.BEGINNING);
+        tail.drain((_, _, read) -> accept(read));
+        this.thread =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("cluster-view")
+                        .start(() -> tail.run((_, _, read) -> accept(read)));
+    }
+
+    public ClusterMap map() {
+        return map;
+    }
+
+    public PlacementChoice choose(ChunkId chunk, StorageClass storageClass) {
+        return placement.choose(chunk, storageClass);
+    }
+
+    /**
+     * Blocks until at least {@code count} nodes accept shards.
+     *
+     * @return false on timeout
+     */
+    public synchronized boolean awaitNodes(int count, Duration timeout)
+            throws InterruptedException {
+        long endNs = System.nanoTime() + timeout.toNanos();
+        while (map.healthyCount() < count) {
+            long remainingMs = (endNs - System.nanoTime()) / 1_000_000;
+            if (remainingMs <= 0) {
+                return false;
+            }
+            wait(remainingMs);
+        }
+        return true;
+    }
+
+    @Override
+    public void close() {
+        tail.close();
+        try {
+            thread.join(STOP_TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void accept(ClusterMap read) {
+        if (read.epoch() > map.epoch()) {
+            map = read;
+            placement = Placement.over(read);
+            notifyAll();
+        }
+    }
+}

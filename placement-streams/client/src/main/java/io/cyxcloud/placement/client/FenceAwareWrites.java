@@ -1,0 +1,190 @@
+package io.cyxcloud.placement.client;
+
+import io.cyxcloud.events.bucket.BucketCommand.CancelBucketDeletion;
+import io.cyxcloud.events.object.ObjectCommand.AbortUpload;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.CommitPart;
+import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
+import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
+import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.SetObjectAcl;
+import io.cyxcloud.events.object.ObjectCommand.SetObjectLegalHold;
+import io.cyxcloud.events.object.ObjectCommand.SetObjectRetention;
+import io.cyxcloud.events.object.ObjectCommand.StartUpload;
+import io.cyxcloud.events.object.ObjectCommand.TagObject;
+import io.cyxcloud.events.object.ObjectCommand.UnfenceBucket;
+import io.cyxcloud.events.query.MetadataQuery.FindObject;
+import io.cyxcloud.events.query.MetadataResponse.ObjectResponse;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.state.BucketState.BucketActive;
+import io.cyxcloud.events.state.BucketState.BucketDeleting;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.placement.client.routing.CommandExecutor;
+import io.cyxcloud.placement.client.routing.Deadline;
+import io.cyxcloud.placement.client.routing.RetryingQueryClient;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Executes object commands and handles fenced buckets. A fenced bucket may be deleted, about to be
+ * deleted, or left fenced by an abandoned deletion. Thread-safe.
+ */
+final class FenceAwareWrites {
+    /**
+     * A deletion normally takes milliseconds. After this timeout, its client is assumed to have
+     * died.
+     */
+    static final Duration DELETION_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration RETRY_BACKOFF = Duration.ofMillis(50);
+
+    private final RetryingQueryClient client;
+    private final CommandExecutor commands;
+    private final BucketDirectory buckets;
+    private final Clock clock;
+
+    FenceAwareWrites(
+            RetryingQueryClient client,
+            CommandExecutor commands,
+            BucketDirectory buckets,
+            Clock clock) {
+        this.client = client;
+        this.commands = commands;
+        this.buckets = buckets;
+        this.clock = clock;
+    }
+
+    ObjectReply execute(ForKey first, Deadline deadline) {
+        ForKey command = first;
+        while (true) {
+            ObjectReply reply = commands.execute(command, deadline);
+            if (!(reply instanceof ObjectRejected rejected)
+                    || rejected.reason() != Rejection.BUCKET_FENCED) {
+                return reply;
+            }
+            int partition = commands.partitionOf(command.bucket(), command.key());
+            // Read the fence before the bucket. A deletion that is not current after its fence was
+            // seen can never become current, so its fence may be lifted.
+            DeletionId fence = fencedBy(partition, command, deadline).orElse(null);
+            Optional<BucketRow> current = buckets.successor(command.bucket(), deadline);
+            if (current.isEmpty()) {
+                return new ObjectRejected(Rejection.NO_SUCH_BUCKET, "the bucket was deleted");
+            }
+            if (!current.get().bucket().equals(command.bucket())) {
+                command = withBucket(command, current.get().bucket());
+            } else if (fence != null) {
+                resolveFence(current.get(), fence, partition, deadline);
+            }
+        }
+    }
+
+    private Optional<DeletionId> fencedBy(int partition, ForKey command, Deadline deadline) {
+        FindObject query = new FindObject(partition, command.bucket(), command.key());
+        return Optional.ofNullable(client.query(query, ObjectResponse.class, deadline).fencedBy());
+    }
+
+    private void resolveFence(BucketRow row, DeletionId fence, int partition, Deadline deadline) {
+        switch (row.state()) {
+            case BucketActive _ ->
+                    commands.execute(
+                            new UnfenceBucket(newId(), row.bucket(), fence), partition, deadline);
+            case BucketDeleting deleting -> {
+                if (clock.millis() - deleting.atMs() > DELETION_TIMEOUT.toMillis()) {
+                    commands.execute(
+                            new CancelBucketDeletion(
+                                    newId(), row.name(), deleting.deletion(), clock.millis()),
+                            deadline);
+                } else {
+                    deadline.sleep(RETRY_BACKOFF);
+                }
+            }
+        }
+    }
+
+    private static CommandId newId() {
+        return new CommandId(UUID.randomUUID());
+    }
+
+    /** Returns a copy of the command that targets another bucket. */
+    static ForKey withBucket(ForKey command, BucketId to) {
+        return switch (command) {
+            case CommitObject c ->
+                    new CommitObject(
+                            c.commandId(),
+                            to,
+                            c.key(),
+                            c.version(),
+                            c.condition(),
+                            c.method(),
+                            c.restoredFromMs());
+            case DeleteObject c ->
+                    new DeleteObject(
+                            c.commandId(),
+                            to,
+                            c.key(),
+                            c.condition(),
+                            c.atMs(),
+                            c.version(),
+                            c.bypassGovernance());
+            case EraseObject c ->
+                    new EraseObject(
+                            c.commandId(),
+                            to,
+                            c.key(),
+                            c.version(),
+                            c.requestedBy(),
+                            c.bypassGovernance());
+            case TagObject c ->
+                    new TagObject(c.commandId(), to, c.key(), c.version(), c.tags(), c.atMs());
+            case SetObjectRetention c ->
+                    new SetObjectRetention(
+                            c.commandId(),
+                            to,
+                            c.key(),
+                            c.version(),
+                            c.retention(),
+                            c.bypassGovernance(),
+                            c.atMs());
+            case SetObjectLegalHold c ->
+                    new SetObjectLegalHold(
+                            c.commandId(), to, c.key(), c.version(), c.legalHold(), c.atMs());
+            case SetObjectAcl c ->
+                    new SetObjectAcl(
+                            c.commandId(),
+                            to,
+                            c.key(),
+                            c.version(),
+                            c.expectedVersion(),
+                            c.acl(),
+                            c.atMs());
+            case StartUpload c ->
+                    new StartUpload(c.commandId(), to, c.key(), c.upload(), c.template(), c.atMs());
+            case CommitPart c -> new CommitPart(c.commandId(), to, c.key(), c.upload(), c.part());
+            case CompleteUpload c ->
+                    new CompleteUpload(
+                            c.commandId(),
+                            to,
+                            c.key(),
+                            c.upload(),
+                            c.version(),
+                            c.parts(),
+                            c.condition(),
+                            c.atMs(),
+                            c.checksum());
+            case AbortUpload c -> new AbortUpload(c.commandId(), to, c.key(), c.upload(), c.atMs());
+            case ExpireVersion c -> new ExpireVersion(c.commandId(), to, c.key(), c.version());
+            case ExpireUpload c -> new ExpireUpload(c.commandId(), to, c.key(), c.upload());
+        };
+    }
+}

@@ -1,0 +1,517 @@
+package io.cyxcloud.placement.client;
+
+import io.cyxcloud.events.bucket.BucketCommand;
+import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
+import io.cyxcloud.events.bucket.BucketRules;
+import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.query.BucketReply;
+import io.cyxcloud.events.query.BucketReply.BucketDone;
+import io.cyxcloud.events.query.BucketReply.BucketRejected;
+import io.cyxcloud.events.query.ListQuery;
+import io.cyxcloud.events.query.ListedObject;
+import io.cyxcloud.events.query.MetadataQuery;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.events.query.MetadataQuery.FindChunks;
+import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
+import io.cyxcloud.events.query.MetadataQuery.FindHistory;
+import io.cyxcloud.events.query.MetadataQuery.FindObject;
+import io.cyxcloud.events.query.MetadataQuery.FindObjectAsOf;
+import io.cyxcloud.events.query.MetadataQuery.FindParts;
+import io.cyxcloud.events.query.MetadataQuery.FindSetting;
+import io.cyxcloud.events.query.MetadataQuery.FindStoredSize;
+import io.cyxcloud.events.query.MetadataQuery.ListObjects;
+import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
+import io.cyxcloud.events.query.MetadataQuery.ListUploads;
+import io.cyxcloud.events.query.MetadataQuery.ListVersions;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.events.query.MetadataResponse.ChunksResponse;
+import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.events.query.MetadataResponse.HistoryResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectPageResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectResponse;
+import io.cyxcloud.events.query.MetadataResponse.PartsResponse;
+import io.cyxcloud.events.query.MetadataResponse.SettingResponse;
+import io.cyxcloud.events.query.MetadataResponse.StoredSizeResponse;
+import io.cyxcloud.events.query.MetadataResponse.UploadPageResponse;
+import io.cyxcloud.events.query.MetadataResponse.VersionPageResponse;
+import io.cyxcloud.events.query.ObjectPage;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.PartPage;
+import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.query.StoredSize;
+import io.cyxcloud.events.query.UploadPage;
+import io.cyxcloud.events.query.UploadsQuery;
+import io.cyxcloud.events.query.VersionPage;
+import io.cyxcloud.events.query.VersionsQuery;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.state.SettingRow;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.UploadId;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.placement.api.FoundVersion;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.MetadataRoute;
+import io.cyxcloud.placement.api.NoSuchBucketException;
+import io.cyxcloud.placement.api.RetainedHistory;
+import io.cyxcloud.placement.client.routing.CommandExecutor;
+import io.cyxcloud.placement.client.routing.Deadline;
+import io.cyxcloud.placement.client.routing.RetryingQueryClient;
+import io.cyxcloud.placement.client.routing.StaleReads;
+import io.cyxcloud.placement.listing.core.Listing;
+import io.cyxcloud.placement.listing.core.ListingPages;
+import io.cyxcloud.placement.listing.core.PageMerger;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+/**
+ * Implements {@link Metadata} by routing queries to partition owners and appending commands to the
+ * event log.
+ */
+public final class RoutedMetadata implements Metadata {
+    private final RetryingQueryClient client;
+    private final CommandExecutor commands;
+    private final BucketDirectory buckets;
+    private final FenceAwareWrites writes;
+    private final BucketDeletion deletion;
+    private final BucketRulesBroadcast rulesBroadcast;
+    private final LogClock clock;
+    private final Duration deadline;
+    private final MetadataRoute route;
+    private final CommandLog log;
+    private @Nullable Metadata staleOk; // guarded by this
+
+    /**
+     * Creates a client.
+     *
+     * @param route closed with the client, unlike the log
+     * @param deadline the timeout of each call
+     */
+    public RoutedMetadata(MetadataRoute route, CommandLog log, Duration deadline) {
+        this.route = route;
+        this.log = log;
+        this.clock = new LogClock(System::currentTimeMillis);
+        this.client = new RetryingQueryClient(route);
+        this.commands = new CommandExecutor(log, client);
+        this.buckets = new BucketDirectory(client);
+        this.writes = new FenceAwareWrites(client, commands, buckets, Clock.systemUTC());
+        this.deletion = new BucketDeletion(client, commands, Clock.systemUTC());
+        this.rulesBroadcast = new BucketRulesBroadcast(client, commands, Clock.systemUTC());
+        this.deadline = deadline;
+    }
+
+    /**
+     * Creates a client that shares the query client and clock of another but has its own bucket
+     * directory.
+     */
+    private RoutedMetadata(RoutedMetadata source, BucketDirectory buckets) {
+        this.route = source.route;
+        this.log = source.log;
+        this.clock = source.clock;
+        this.client = source.client;
+        this.commands = source.commands;
+        this.buckets = buckets;
+        this.writes = new FenceAwareWrites(client, commands, buckets, Clock.systemUTC());
+        this.deletion = source.deletion;
+        this.rulesBroadcast = source.rulesBroadcast;
+        this.deadline = source.deadline;
+    }
+
+    @Override
+    public Optional<BucketRow> bucket(String name) {
+        return buckets.find(name, Deadline.in(deadline));
+    }
+
+    @Override
+    public Optional<BucketRow> resolve(String name) {
+        return buckets.resolve(name, Deadline.in(deadline));
+    }
+
+    @Override
+    public BucketsResponse buckets(FindBuckets query) {
+        return client.query(query, BucketsResponse.class, Deadline.in(deadline));
+    }
+
+    @Override
+    public BucketReply execute(BucketCommand command) {
+        Deadline until = Deadline.in(deadline);
+        BucketReply reply = commands.execute(command, until);
+        if (reply instanceof BucketDone(BucketRow row)) {
+            rulesBroadcast.ensure(row, until);
+        }
+        if (command instanceof CreateBucket && reply instanceof BucketDone(BucketRow row)) {
+            buckets.cache(row);
+        } else {
+            buckets.invalidate(command.name());
+        }
+        return reply;
+    }
+
+    @Override
+    public Optional<BucketRules> rules(String name) {
+        Deadline until = Deadline.in(deadline);
+        Optional<BucketRow> row = buckets.find(name, until);
+        row.ifPresent(found -> rulesBroadcast.ensure(found, until));
+        return row.map(BucketRow::rules);
+    }
+
+    @Override
+    public Optional<SettingRow> setting(String name, BucketSetting setting) {
+        return Optional.ofNullable(
+                client.query(
+                                new FindSetting(name, setting),
+                                SettingResponse.class,
+                                Deadline.in(deadline))
+                        .row());
+    }
+
+    @Override
+    public BucketReply deleteBucket(String name) {
+        Deadline until = Deadline.in(deadline);
+        try {
+            Optional<BucketRow> row = buckets.find(name, until);
+            if (row.isEmpty()) {
+                return new BucketRejected(Rejection.NO_SUCH_BUCKET, name);
+            }
+            if (hasVersions(row.get().bucket(), until)) { // avoids fencing writers unnecessarily
+                return new BucketRejected(Rejection.BUCKET_NOT_EMPTY, name);
+            }
+            return deletion.delete(name, until);
+        } finally {
+            buckets.invalidate(name);
+        }
+    }
+
+    @Override
+    public ObjectReply execute(ObjectCommand.ForKey command) {
+        ObjectReply reply = writes.execute(command, Deadline.in(deadline));
+        if (reply instanceof ObjectRejected rejected) {
+            clock.advanceTo(rejected.logMs());
+        }
+        return reply;
+    }
+
+    @Override
+    public long logMs() {
+        return clock.nowMs();
+    }
+
+    @Override
+    public FoundVersion find(BucketId bucket, String key, @Nullable VersionName version) {
+        return find(bucket, key, (id, partition) -> new FindObject(partition, id, key, version));
+    }
+
+    @Override
+    public OptionalLong timeMs(LogPosition position) {
+        return commands.timeMs(position);
+    }
+
+    @Override
+    public FoundVersion findAsOf(BucketId bucket, String key, long timeMs) {
+        return find(bucket, key, (id, partition) -> new FindObjectAsOf(partition, id, key, timeMs));
+    }
+
+    private FoundVersion find(
+            BucketId bucket,
+            String key,
+            BiFunction<BucketId, Integer, MetadataQuery> queryFactory) {
+        Deadline until = Deadline.in(deadline);
+        return inBucket(
+                bucket,
+                until,
+                id -> {
+                    ObjectResponse response =
+                            client.query(
+                                    queryFactory.apply(id, commands.partitionOf(id, key)),
+                                    ObjectResponse.class,
+                                    until);
+                    return new FencedRead<>(
+                            new FoundVersion(
+                                    response.row(),
+                                    response.marker(),
+                                    response.versioned(),
+                                    response.expiry(),
+                                    response.erasedMs(),
+                                    response.latestTags()),
+                            response.fencedBy());
+                });
+    }
+
+    @Override
+    public StoredSize size(List<BucketId> buckets) {
+        Deadline until = Deadline.in(deadline);
+        StoredSize sum = StoredSize.NONE;
+        for (int at = 0; at < buckets.size(); at += FindStoredSize.BUCKETS_MAX) {
+            List<BucketId> batch =
+                    buckets.subList(at, Math.min(buckets.size(), at + FindStoredSize.BUCKETS_MAX));
+            sum =
+                    queryAllPartitions(
+                                    partition -> new FindStoredSize(partition, batch),
+                                    StoredSizeResponse.class,
+                                    until)
+                            .stream()
+                            .map(StoredSizeResponse::size)
+                            .reduce(sum, StoredSize::plus);
+        }
+        return sum;
+    }
+
+    @Override
+    public RetainedHistory history() {
+        List<HistoryResponse> retained =
+                queryAllPartitions(FindHistory::new, HistoryResponse.class, Deadline.in(deadline));
+        return new RetainedHistory(
+                retained.stream().mapToLong(HistoryResponse::fromMs).max().orElse(0),
+                retained.stream().mapToLong(HistoryResponse::historyWindowMs).min().orElse(0));
+    }
+
+    @Override
+    public Optional<PartPage> parts(
+            BucketId bucket, String key, UploadId upload, int afterPart, int partsMax) {
+        Deadline until = Deadline.in(deadline);
+        return inBucket(
+                bucket,
+                until,
+                id -> {
+                    int partition = commands.partitionOf(id, key);
+                    PartsResponse response =
+                            client.query(
+                                    new FindParts(partition, id, key, upload, afterPart, partsMax),
+                                    PartsResponse.class,
+                                    until);
+                    return new FencedRead<>(
+                            Optional.ofNullable(response.page()), response.fencedBy());
+                });
+    }
+
+    @Override
+    public ObjectPage list(ListQuery query) {
+        Deadline until = Deadline.in(deadline);
+        return inBucket(
+                query.bucket(), until, id -> listOnce(ListObjects::new, with(query, id), until));
+    }
+
+    @Override
+    public ObjectPage listAsOf(ListQuery query, long timeMs) {
+        Deadline until = Deadline.in(deadline);
+        return inBucket(
+                query.bucket(),
+                until,
+                id ->
+                        listOnce(
+                                (p, page) -> new ListObjectsAsOf(p, page, timeMs),
+                                with(query, id),
+                                until));
+    }
+
+    @Override
+    public VersionPage versions(VersionsQuery query) {
+        Deadline until = Deadline.in(deadline);
+        return inBucket(query.bucket(), until, id -> versionsOnce(with(query, id), until));
+    }
+
+    @Override
+    public UploadPage uploads(UploadsQuery query) {
+        Deadline until = Deadline.in(deadline);
+        return inBucket(query.bucket(), until, id -> uploadsOnce(with(query, id), until));
+    }
+
+    @Override
+    public List<ChunkLocation> chunks(StreamId stream, int firstChunk, int chunkCount) {
+        FindChunks query =
+                new FindChunks(commands.partitionOf(stream), stream, firstChunk, chunkCount);
+        return client.query(query, ChunksResponse.class, Deadline.in(deadline)).chunks();
+    }
+
+    @Override
+    public Metadata pinnedTo(BucketRow bucket) {
+        return new RoutedMetadata(this, BucketDirectory.pinnedTo(client, bucket));
+    }
+
+    @Override
+    public int chunkPartitions() {
+        return commands.chunkPartitions();
+    }
+
+    @Override
+    public HeldShardsResponse shardsOnNode(
+            int partition, NodeId node, @Nullable ChunkId from, int chunksMax) {
+        FindHeldShards query = new FindHeldShards(partition, node, from, chunksMax);
+        return client.query(query, HeldShardsResponse.class, Deadline.in(deadline));
+    }
+
+    @Override
+    public synchronized Metadata staleOk() {
+        if (staleOk == null) {
+            StaleReads stale = new StaleReads(route, log);
+            staleOk = new RoutedMetadata(stale, stale, deadline);
+        }
+        return staleOk;
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        synchronized (this) {
+            if (staleOk != null) {
+                staleOk.close();
+            }
+        }
+    }
+
+    private boolean hasVersions(BucketId bucket, Deadline until) {
+        VersionPage page =
+                versionsOnce(new VersionsQuery(bucket, "", "", "", null, 1), until).value();
+        return !page.entries().isEmpty();
+    }
+
+    private FencedRead<ObjectPage> listOnce(
+            BiFunction<Integer, ListQuery, MetadataQuery> queryFactory,
+            ListQuery query,
+            Deadline until) {
+        int keysPerPartition =
+                PageMerger.initialFetchSize(query.keysMax(), commands.objectPartitions());
+        ListQuery first = query.page(query.startAfter(), keysPerPartition);
+        List<ObjectPageResponse> responses =
+                queryAllPartitions(
+                        p -> queryFactory.apply(p, first), ObjectPageResponse.class, until);
+        PageMerger<ListedObject> merge =
+                new PageMerger<>(
+                        responses.stream().map(a -> ListingPages.listing(a.page())).toList(),
+                        query.keysMax());
+        for (List<Integer> incomplete = merge.listsToContinue();
+                !incomplete.isEmpty();
+                incomplete = merge.listsToContinue()) {
+            List<Supplier<ObjectPageResponse>> calls = new ArrayList<>();
+            for (int p : incomplete) {
+                MetadataQuery next =
+                        queryFactory.apply(
+                                p, query.page(merge.continuationKey(p), query.keysMax()));
+                calls.add(() -> client.query(next, ObjectPageResponse.class, until));
+            }
+            List<ObjectPageResponse> further = client.inParallel(calls, until);
+            for (int i = 0; i < further.size(); i++) {
+                merge.add(incomplete.get(i), ListingPages.listing(further.get(i).page()));
+            }
+        }
+        return new FencedRead<>(
+                ListingPages.page(merge.page()), anyFence(responses, ObjectPageResponse::fencedBy));
+    }
+
+    private FencedRead<VersionPage> versionsOnce(VersionsQuery query, Deadline until) {
+        List<VersionPageResponse> responses =
+                queryAllPartitions(
+                        p -> new ListVersions(p, query), VersionPageResponse.class, until);
+        VersionPage page =
+                ListingPages.versionPage(
+                        Listing.merge(
+                                responses.stream()
+                                        .map(a -> ListingPages.versionListing(a.page()))
+                                        .toList(),
+                                query.entriesMax()));
+        return new FencedRead<>(page, anyFence(responses, VersionPageResponse::fencedBy));
+    }
+
+    private FencedRead<UploadPage> uploadsOnce(UploadsQuery query, Deadline until) {
+        List<UploadPageResponse> responses =
+                queryAllPartitions(p -> new ListUploads(p, query), UploadPageResponse.class, until);
+        UploadPage page =
+                ListingPages.uploadPage(
+                        Listing.merge(
+                                responses.stream()
+                                        .map(a -> ListingPages.uploadListing(a.page()))
+                                        .toList(),
+                                query.uploadsMax()));
+        return new FencedRead<>(page, anyFence(responses, UploadPageResponse::fencedBy));
+    }
+
+    private <A extends MetadataResponse> List<A> queryAllPartitions(
+            IntFunction<MetadataQuery> query, Class<A> responseType, Deadline until) {
+        List<Supplier<A>> calls = new ArrayList<>();
+        for (int i = 0; i < commands.objectPartitions(); i++) {
+            MetadataQuery one = query.apply(i);
+            calls.add(() -> client.query(one, responseType, until));
+        }
+        return client.inParallel(calls, until);
+    }
+
+    /**
+     * Runs a read in a bucket. If the bucket is fenced, repeats the read in the bucket that now has
+     * its name.
+     */
+    private <T> T inBucket(
+            BucketId bucket, Deadline until, Function<BucketId, FencedRead<T>> read) {
+        BucketId id = bucket;
+        while (true) {
+            FencedRead<T> result = read.apply(id);
+            if (result.fencedBy() == null) {
+                return result.value();
+            }
+            BucketRow current =
+                    buckets.successor(id, until)
+                            .orElseThrow(() -> new NoSuchBucketException("the bucket was deleted"));
+            if (current.bucket().equals(id)) {
+                return result.value();
+            }
+            id = current.bucket();
+        }
+    }
+
+    private static <A> @Nullable DeletionId anyFence(
+            List<A> responses, Function<A, @Nullable DeletionId> fencedBy) {
+        for (A response : responses) {
+            DeletionId fence = fencedBy.apply(response);
+            if (fence != null) {
+                return fence;
+            }
+        }
+        return null;
+    }
+
+    private static ListQuery with(ListQuery query, BucketId bucket) {
+        return new ListQuery(
+                bucket, query.prefix(), query.delimiter(), query.startAfter(), query.keysMax());
+    }
+
+    private static VersionsQuery with(VersionsQuery query, BucketId bucket) {
+        return new VersionsQuery(
+                bucket,
+                query.prefix(),
+                query.delimiter(),
+                query.keyMarker(),
+                query.versionMarker(),
+                query.entriesMax());
+    }
+
+    private static UploadsQuery with(UploadsQuery query, BucketId bucket) {
+        return new UploadsQuery(
+                bucket,
+                query.prefix(),
+                query.delimiter(),
+                query.keyMarker(),
+                query.uploadIdMarker(),
+                query.uploadsMax());
+    }
+
+    private record FencedRead<T>(T value, @Nullable DeletionId fencedBy) {}
+}

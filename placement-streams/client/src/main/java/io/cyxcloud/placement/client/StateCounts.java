@@ -1,0 +1,153 @@
+package io.cyxcloud.placement.client;
+
+import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.events.query.MetadataQuery;
+import io.cyxcloud.events.query.MetadataQuery.FindAlerts;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.events.query.MetadataQuery.FindChunkCounts;
+import io.cyxcloud.events.query.MetadataQuery.FindObjectCounts;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.AlertsResponse;
+import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.events.query.MetadataResponse.ChunkCountsResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectCountsResponse;
+import io.cyxcloud.events.query.MetadataTable;
+import io.cyxcloud.events.query.ObjectCount;
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.placement.api.MetadataRoute;
+import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.client.routing.Deadline;
+import io.cyxcloud.placement.client.routing.HttpRoute;
+import io.cyxcloud.placement.client.routing.RetryingQueryClient;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * Queries partition owners for row counts. Owners count on demand, and spend at most a tenth of
+ * their time counting. Calls block. Thread-safe.
+ */
+public final class StateCounts implements AutoCloseable {
+    private final RetryingQueryClient client;
+    private final Duration deadline;
+
+    StateCounts(MetadataRoute route, Duration deadline) {
+        this.client = new RetryingQueryClient(route);
+        this.deadline = deadline;
+    }
+
+    /**
+     * Creates a client that connects on demand.
+     *
+     * @param instances addresses of placement instances; one reachable instance is enough
+     * @param tls a certificate with a role that may query metadata, such as operator
+     * @param deadline the timeout for all partitions together
+     */
+    public static StateCounts connect(
+            List<QueryEndpoint> instances, TlsFiles tls, Duration deadline) {
+        return new StateCounts(new HttpRoute(instances, tls), deadline);
+    }
+
+    /**
+     * The counts of all partitions. Several entries may be of the same kind.
+     *
+     * @param ageMs the age of the oldest count
+     */
+    public record Counted<C>(List<C> counts, long ageMs) {
+        public Counted {
+            counts = List.copyOf(counts);
+        }
+    }
+
+    /**
+     * Returns chunk counts by shard availability.
+     *
+     * @throws io.cyxcloud.placement.api.MetadataUnavailableException if a partition does not
+     *     respond within the deadline
+     */
+    public Counted<ChunkCount> chunks(int partitionCount) {
+        return queryAllPartitions(
+                partitionCount,
+                FindChunkCounts::new,
+                ChunkCountsResponse.class,
+                ChunkCountsResponse::counts,
+                ChunkCountsResponse::ageMs);
+    }
+
+    /**
+     * Returns object counts by bucket.
+     *
+     * @throws io.cyxcloud.placement.api.MetadataUnavailableException if a partition does not
+     *     respond within the deadline
+     */
+    public Counted<ObjectCount> objects(int partitionCount) {
+        return queryAllPartitions(
+                partitionCount,
+                FindObjectCounts::new,
+                ObjectCountsResponse.class,
+                ObjectCountsResponse::counts,
+                ObjectCountsResponse::ageMs);
+    }
+
+    /**
+     * Returns the number of buckets in the cluster.
+     *
+     * @throws io.cyxcloud.placement.api.MetadataUnavailableException if there is no response within
+     *     the deadline
+     */
+    public long buckets() {
+        return client.query(
+                        new FindBuckets("", "", null, 0),
+                        BucketsResponse.class,
+                        Deadline.in(deadline))
+                .totalCount();
+    }
+
+    /**
+     * Returns the distinct active alerts of a table's partitions.
+     *
+     * @throws io.cyxcloud.placement.api.MetadataUnavailableException if a partition does not
+     *     respond within the deadline
+     */
+    public List<Alert> alerts(MetadataTable table, int partitionCount) {
+        return queryAllPartitions(
+                        partitionCount,
+                        partition -> new FindAlerts(table, partition),
+                        AlertsResponse.class,
+                        AlertsResponse::alerts,
+                        _ -> 0)
+                .counts()
+                .stream()
+                .distinct()
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+
+    private <A extends MetadataResponse, C> Counted<C> queryAllPartitions(
+            int partitionCount,
+            IntFunction<MetadataQuery> query,
+            Class<A> responseType,
+            Function<A, List<C>> counts,
+            ToLongFunction<A> ageMs) {
+        Deadline until = Deadline.in(deadline);
+        List<Supplier<A>> calls = new ArrayList<>();
+        for (int i = 0; i < partitionCount; i++) {
+            int partition = i;
+            calls.add(() -> client.query(query.apply(partition), responseType, until));
+        }
+        List<A> responses = client.inParallel(calls, until);
+        return new Counted<>(
+                responses.stream().map(counts).flatMap(List::stream).toList(),
+                responses.stream().mapToLong(ageMs).max().orElse(0));
+    }
+}

@@ -1,0 +1,71 @@
+package io.cyxcloud.placement.client.routing;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Provides cheap timeouts for calls that almost always complete early. A timer per call would wake
+ * the timer thread twice, which costs as much as the call itself. Instead, one thread periodically
+ * checks for expired waits. Thread-safe.
+ */
+final class CoarseTimeouts {
+    /** A wait may end this much later than requested. */
+    static final long RESOLUTION_MS = 50;
+
+    private static final Set<Wait> WAITING = ConcurrentHashMap.newKeySet();
+
+    static {
+        Thread.ofPlatform().daemon().name("late-waits").start(CoarseTimeouts::run);
+    }
+
+    private record Wait(CompletableFuture<?> copy, long untilNs) {}
+
+    private CoarseTimeouts() {}
+
+    /**
+     * Works like {@link CompletableFuture#get(long, TimeUnit)}, but may time out up to {@link
+     * #RESOLUTION_MS} late.
+     */
+    static <T> T await(CompletableFuture<T> future, long withinNs)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        if (future.isDone()) {
+            return future.get();
+        }
+        if (withinNs <= 0) {
+            throw new TimeoutException();
+        }
+        CompletableFuture<T> copy = future.copy();
+        Wait wait = new Wait(copy, System.nanoTime() + withinNs);
+        WAITING.add(wait);
+        try {
+            return copy.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof TimeoutException timeout) {
+                throw timeout;
+            }
+            throw e;
+        } finally {
+            WAITING.remove(wait);
+        }
+    }
+
+    private static void run() {
+        while (true) {
+            try {
+                Thread.sleep(RESOLUTION_MS);
+            } catch (InterruptedException e) {
+                continue; // not expected; keep running, because waiters depend on this thread
+            }
+            long nowNs = System.nanoTime();
+            for (Wait wait : WAITING) {
+                if (wait.untilNs - nowNs <= 0) {
+                    wait.copy.completeExceptionally(new TimeoutException());
+                }
+            }
+        }
+    }
+}

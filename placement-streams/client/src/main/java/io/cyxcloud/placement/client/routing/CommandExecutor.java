@@ -1,0 +1,144 @@
+package io.cyxcloud.placement.client.routing;
+
+import io.cyxcloud.events.bucket.BucketCommand;
+import io.cyxcloud.events.identity.IdentityCommand;
+import io.cyxcloud.events.identity.IdentityReply;
+import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.query.BucketReply;
+import io.cyxcloud.events.query.MetadataQuery.FindBucketOutcome;
+import io.cyxcloud.events.query.MetadataQuery.FindIdentityOutcome;
+import io.cyxcloud.events.query.MetadataQuery.FindObjectOutcome;
+import io.cyxcloud.events.query.MetadataResponse.BucketOutcomeResponse;
+import io.cyxcloud.events.query.MetadataResponse.IdentityCommandResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectOutcomeResponse;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
+
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Appends a command once and queries the partition's owner for its outcome. A failed append is
+ * never retried, because it may have succeeded and the command could then take effect twice.
+ * Thread-safe.
+ */
+public final class CommandExecutor {
+    private final CommandLog log;
+    private final RetryingQueryClient client;
+
+    public CommandExecutor(CommandLog log, RetryingQueryClient client) {
+        this.log = log;
+        this.client = client;
+    }
+
+    public BucketReply execute(BucketCommand command, Deadline deadline) {
+        LogPosition at =
+                await(
+                        log.append(
+                                Topics.BUCKET_COMMANDS,
+                                0, // the topic has one partition
+                                RecordKeys.ofText(command.name()),
+                                command),
+                        deadline);
+        return client.query(
+                        new FindBucketOutcome(at.offset(), command.commandId(), command.name()),
+                        BucketOutcomeResponse.class,
+                        deadline)
+                .reply();
+    }
+
+    public IdentityReply execute(IdentityCommand command, Deadline deadline) {
+        LogPosition at =
+                await(
+                        log.append(
+                                Topics.IDENTITY_COMMANDS,
+                                0, // the topic has one partition
+                                RecordKeys.ofText(command.subject()),
+                                command),
+                        deadline);
+        return client.query(
+                        new FindIdentityOutcome(at.offset(), command.commandId()),
+                        IdentityCommandResponse.class,
+                        deadline)
+                .reply();
+    }
+
+    public ObjectReply execute(ObjectCommand.ForKey command, Deadline deadline) {
+        byte[] recordKey = RecordKeys.ofObject(command.bucket(), command.key());
+        int partition = RecordKeys.partition(recordKey, objectPartitions());
+        return execute(command, partition, recordKey, command.key(), deadline);
+    }
+
+    /** Executes a bucket-wide command, such as a fence, on one object partition. */
+    public ObjectReply execute(ObjectCommand.ForBucket command, int partition, Deadline deadline) {
+        return execute(command, partition, RecordKeys.ofBucket(command.bucket()), "", deadline);
+    }
+
+    public int partitionOf(BucketId bucket, String key) {
+        return RecordKeys.partition(RecordKeys.ofObject(bucket, key), objectPartitions());
+    }
+
+    public int partitionOf(StreamId stream) {
+        return RecordKeys.partition(RecordKeys.ofStream(stream), chunkPartitions());
+    }
+
+    public int chunkPartitions() {
+        return count(Topics.PLACEMENTS);
+    }
+
+    /**
+     * Returns the log timestamp of an object command in Unix ms, or empty if there is no command at
+     * the position.
+     */
+    public OptionalLong timeMs(LogPosition position) {
+        try {
+            return log.timeMs(Topics.OBJECT_COMMANDS, position);
+        } catch (LogUnavailableException e) {
+            throw new MetadataUnavailableException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    public int objectPartitions() {
+        return count(Topics.OBJECT_COMMANDS);
+    }
+
+    private ObjectReply execute(
+            ObjectCommand.ForBucket command,
+            int partition,
+            byte[] recordKey,
+            String key,
+            Deadline deadline) {
+        LogPosition at =
+                await(log.append(Topics.OBJECT_COMMANDS, partition, recordKey, command), deadline);
+        return client.query(
+                        new FindObjectOutcome(
+                                at.partition(),
+                                at.offset(),
+                                command.commandId(),
+                                command.bucket(),
+                                key),
+                        ObjectOutcomeResponse.class,
+                        deadline)
+                .reply();
+    }
+
+    private static LogPosition await(CompletableFuture<LogPosition> append, Deadline deadline) {
+        return deadline.await(append);
+    }
+
+    private int count(Topic<?> topic) {
+        try {
+            return log.partitionCount(topic);
+        } catch (LogUnavailableException e) {
+            throw new MetadataUnavailableException(String.valueOf(e.getMessage()), e);
+        }
+    }
+}

@@ -1,0 +1,250 @@
+package io.cyxcloud.placement.client.routing;
+
+import io.cyxcloud.events.query.MetadataQuery;
+import io.cyxcloud.events.query.MetadataQuery.FindAlerts;
+import io.cyxcloud.events.query.MetadataQuery.FindBucket;
+import io.cyxcloud.events.query.MetadataQuery.FindBucketOutcome;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.events.query.MetadataQuery.FindChunkCounts;
+import io.cyxcloud.events.query.MetadataQuery.FindChunks;
+import io.cyxcloud.events.query.MetadataQuery.FindDigest;
+import io.cyxcloud.events.query.MetadataQuery.FindEntities;
+import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
+import io.cyxcloud.events.query.MetadataQuery.FindHistory;
+import io.cyxcloud.events.query.MetadataQuery.FindIdentityOutcome;
+import io.cyxcloud.events.query.MetadataQuery.FindObject;
+import io.cyxcloud.events.query.MetadataQuery.FindObjectAsOf;
+import io.cyxcloud.events.query.MetadataQuery.FindObjectCounts;
+import io.cyxcloud.events.query.MetadataQuery.FindObjectOutcome;
+import io.cyxcloud.events.query.MetadataQuery.FindOwners;
+import io.cyxcloud.events.query.MetadataQuery.FindParts;
+import io.cyxcloud.events.query.MetadataQuery.FindSetting;
+import io.cyxcloud.events.query.MetadataQuery.FindStoredSize;
+import io.cyxcloud.events.query.MetadataQuery.FindUsers;
+import io.cyxcloud.events.query.MetadataQuery.ListObjects;
+import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
+import io.cyxcloud.events.query.MetadataQuery.ListUploads;
+import io.cyxcloud.events.query.MetadataQuery.ListVersions;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
+import io.cyxcloud.events.trace.TraceContext;
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.protocol.QueryPeer;
+import io.cyxcloud.placement.protocol.QueryProtocol;
+import io.cyxcloud.placement.protocol.QueryTls;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.Http2Settings;
+import io.vertx.core.http.HttpClientAgent;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.ClientSSLOptions;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Sends queries to placement instances over HTTP/2 with mutual TLS. Thread-safe. */
+final class InstanceClient implements AutoCloseable {
+    private static final int CONNECTIONS_PER_INSTANCE = 2;
+    private static final int QUERIES_WAITING_MAX = 4_096;
+    private static final int CONNECT_MS = 2_000;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+    private static final Logger LOG = LoggerFactory.getLogger(InstanceClient.class);
+
+    private final Vertx vertx =
+            Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2).setPreferNativeTransport(true));
+    private final QueryTls tls;
+    private final HttpClientAgent client;
+    private final Map<QueryEndpoint, MultiplexedQueryStream> streams = new ConcurrentHashMap<>();
+
+    private final Duration silenceMax;
+
+    InstanceClient(TlsFiles tls) {
+        this(tls, MultiplexedQueryStream.SILENCE_MAX);
+    }
+
+    /** Creates a client with a custom timeout for silent instances. */
+    InstanceClient(TlsFiles tls, Duration silenceMax) {
+        this.silenceMax = silenceMax;
+        try {
+            this.tls = new QueryTls(vertx, tls);
+        } catch (UncheckedIOException e) {
+            var _ = vertx.close();
+            throw e;
+        }
+        this.client =
+                vertx.createHttpClient(
+                        options(this.tls.client()),
+                        new PoolOptions()
+                                .setHttp2MaxSize(CONNECTIONS_PER_INSTANCE)
+                                .setMaxWaitQueueSize(QUERIES_WAITING_MAX));
+        this.tls.watchFiles(() -> client.updateSSLOptions(this.tls.client(), true));
+    }
+
+    /**
+     * Sends a query to one instance. Queries with small responses share one stream. Large ones get
+     * their own request, so that a listing page does not delay other responses.
+     *
+     * @param staleOk whether a stale response is acceptable
+     * @param withinMs the timeout, which is also sent to the instance; more than 0
+     * @return a future that never fails; errors are returned as an {@link UnavailableResponse}
+     */
+    CompletableFuture<MetadataResponse> sendQuery(
+            QueryEndpoint to, MetadataQuery query, boolean staleOk, long withinMs) {
+        return switch (query) {
+            case ListObjects _,
+                    ListObjectsAsOf _,
+                    ListVersions _,
+                    ListUploads _,
+                    FindParts _,
+                    FindBuckets _,
+                    FindUsers _,
+                    FindEntities _,
+                    FindHeldShards _,
+                    FindChunkCounts _,
+                    FindObjectCounts _,
+                    FindDigest _ ->
+                    sendAsOwnRequest(to, query, staleOk, withinMs);
+            case FindObject _,
+                    FindObjectAsOf _,
+                    FindAlerts _,
+                    FindHistory _,
+                    FindStoredSize _,
+                    FindObjectOutcome _,
+                    FindBucket _,
+                    FindBucketOutcome _,
+                    FindSetting _,
+                    FindIdentityOutcome _,
+                    FindChunks _,
+                    FindOwners _ ->
+                    streams.computeIfAbsent(to, this::stream).sendQuery(query, staleOk, withinMs);
+        };
+    }
+
+    private MultiplexedQueryStream stream(QueryEndpoint to) {
+        RequestOptions options = request(to, QueryProtocol.STREAM_PATH);
+        return new MultiplexedQueryStream(
+                vertx.getOrCreateContext(),
+                new MultiplexedQueryStream.Link() {
+                    @Override
+                    public Future<HttpClientRequest> open() {
+                        return client.request(options);
+                    }
+
+                    @Override
+                    public boolean isPlacement(HttpClientRequest request) {
+                        return InstanceClient.isPlacement(request);
+                    }
+
+                    @Override
+                    public boolean isRevoked(HttpClientRequest request) {
+                        return tls.isRevoked(request.connection());
+                    }
+                },
+                silenceMax);
+    }
+
+    private static RequestOptions request(QueryEndpoint to, String path) {
+        return new RequestOptions()
+                .setMethod(HttpMethod.POST)
+                .setHost(to.host())
+                .setPort(to.port())
+                .setURI(path)
+                .putHeader("content-type", QueryProtocol.CONTENT_TYPE);
+    }
+
+    private CompletableFuture<MetadataResponse> sendAsOwnRequest(
+            QueryEndpoint to, MetadataQuery query, boolean staleOk, long withinMs) {
+        byte[] body = QueryProtocol.QUERY.encode(query);
+        RequestOptions request =
+                request(to, QueryProtocol.PATH)
+                        // a slower handshake continues, so that the next query can use it
+                        .setIdleTimeout(withinMs)
+                        .putHeader(QueryProtocol.DEADLINE_HEADER, Long.toString(withinMs))
+                        .putHeader(QueryProtocol.STALE_OK_HEADER, Boolean.toString(staleOk));
+        TraceContext trace = TraceContext.current();
+        if (trace != null) {
+            request.putHeader(QueryProtocol.TRACE_HEADER, trace.text());
+        }
+        return client.request(request)
+                .compose(opened -> send(opened, Buffer.buffer(body)))
+                .map(response -> QueryProtocol.RESPONSE.decode(response.getBytes()))
+                .toCompletionStage()
+                .toCompletableFuture()
+                .orTimeout(withinMs, TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> new UnavailableResponse(to + ": " + failure));
+    }
+
+    @Override
+    public void close() {
+        try {
+            vertx.close() // also closes the client
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .get(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("the metadata client did not stop in time", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static HttpClientOptions options(ClientSSLOptions tls) {
+        return new HttpClientOptions()
+                .setProtocolVersion(HttpVersion.HTTP_2)
+                .setSsl(true)
+                .setSslEngineOptions(QueryTls.engine())
+                .setUseAlpn(true)
+                .setVerifyHost(false) // the certificate's role is verified instead; see below
+                .setConnectTimeout(CONNECT_MS)
+                .setHttp2ConnectionWindowSize(QueryProtocol.WINDOW_BYTES)
+                .setInitialSettings(
+                        new Http2Settings().setInitialWindowSize(QueryProtocol.WINDOW_BYTES))
+                .setEnabledSecureTransportProtocols(tls.getEnabledSecureTransportProtocols())
+                .setKeyCertOptions(tls.getKeyCertOptions())
+                .setTrustOptions(tls.getTrustOptions());
+    }
+
+    private static boolean isPlacement(HttpClientRequest request) {
+        return QueryPeer.of(request.connection())
+                .filter(peer -> peer.role().equals("placement"))
+                .isPresent();
+    }
+
+    private Future<Buffer> send(HttpClientRequest request, Buffer body) {
+        if (tls.isRevoked(request.connection()) || !isPlacement(request)) {
+            var _ = request.connection().close();
+            return Future.failedFuture(
+                    "the peer is not a placement instance, or its certificate is revoked");
+        }
+        return request.send(body).compose(InstanceClient::body);
+    }
+
+    private static Future<Buffer> body(HttpClientResponse response) {
+        String length = response.getHeader("content-length");
+        if (response.statusCode() != 200) {
+            return Future.failedFuture("status " + response.statusCode());
+        }
+        if (length != null && Long.parseLong(length) > QueryProtocol.RESPONSE_BYTES_MAX) {
+            return Future.failedFuture("response of " + length + " bytes is too large");
+        }
+        return response.body();
+    }
+}

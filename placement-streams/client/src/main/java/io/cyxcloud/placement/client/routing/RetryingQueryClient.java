@@ -1,0 +1,94 @@
+package io.cyxcloud.placement.client.routing;
+
+import io.cyxcloud.events.query.MetadataQuery;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
+import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
+import io.cyxcloud.events.query.MetadataResponse.OutOfHistoryResponse;
+import io.cyxcloud.events.query.MetadataResponse.OutcomeUnknownResponse;
+import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
+import io.cyxcloud.placement.api.MetadataRoute;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.placement.api.OutOfHistoryException;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+
+/**
+ * Retries a query with exponential backoff until it gets a response of the expected type or the
+ * deadline expires. Queries have no side effects, so retries are always safe. Thread-safe.
+ */
+public final class RetryingQueryClient implements AutoCloseable {
+    private static final Duration BACKOFF_INITIAL = Duration.ofMillis(5);
+    private static final Duration BACKOFF_MAX = Duration.ofMillis(200);
+
+    /** The extra time after its deadline in which a call may report why it failed. */
+    private static final Duration DEADLINE_GRACE = Duration.ofMillis(500);
+
+    private final MetadataRoute route;
+    private final ExecutorService parallel = Executors.newVirtualThreadPerTaskExecutor();
+
+    public RetryingQueryClient(MetadataRoute route) {
+        this.route = route;
+    }
+
+    public <A extends MetadataResponse> A query(
+            MetadataQuery query, Class<A> responseType, Deadline deadline) {
+        Duration backoff = BACKOFF_INITIAL;
+        while (true) {
+            MetadataResponse response = route.query(query, deadline.remaining());
+            if (responseType.isInstance(response)) {
+                return responseType.cast(response);
+            }
+            if (response instanceof OutcomeUnknownResponse unknown) {
+                throw new MetadataUnavailableException(unknown.detail());
+            }
+            if (response instanceof InvalidQueryResponse rejected) {
+                throw new IllegalArgumentException(rejected.detail());
+            }
+            if (response instanceof OutOfHistoryResponse outOfHistory) {
+                throw new OutOfHistoryException(outOfHistory.fromMs());
+            }
+            if (!(response instanceof NotOwnerResponse
+                    || response instanceof UnavailableResponse)) {
+                throw new IllegalStateException("unexpected response " + response + " to " + query);
+            }
+            if (deadline.isExpired()) {
+                throw new MetadataUnavailableException(
+                        "metadata did not respond in time; last response: %s from %s partition %d"
+                                .formatted(response, query.table(), query.partition()));
+            }
+            deadline.sleep(backoff);
+            backoff = backoff.multipliedBy(2);
+            if (backoff.compareTo(BACKOFF_MAX) > 0) {
+                backoff = BACKOFF_MAX;
+            }
+        }
+    }
+
+    /**
+     * Runs the calls concurrently and returns their results in order. Each call must end by the
+     * deadline.
+     */
+    public <T> List<T> inParallel(List<Supplier<T>> calls, Deadline deadline) {
+        Deadline graceDeadline =
+                deadline.extendedBy(
+                        DEADLINE_GRACE); // the call's own error is more informative than a timeout
+        List<CompletableFuture<T>> futures = new ArrayList<>();
+        calls.forEach(call -> futures.add(CompletableFuture.supplyAsync(call, parallel)));
+        List<T> results = new ArrayList<>();
+        futures.forEach(future -> results.add(graceDeadline.await(future)));
+        return results;
+    }
+
+    @Override
+    public void close() {
+        parallel.shutdown();
+        route.close();
+    }
+}

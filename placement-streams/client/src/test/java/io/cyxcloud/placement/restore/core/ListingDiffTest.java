@@ -1,0 +1,110 @@
+package io.cyxcloud.placement.restore.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.query.ListedObject;
+import io.cyxcloud.placement.listing.core.Listing;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+class ListingDiffTest {
+    private static final long THEN_MS = 100;
+
+    private static ListedObject object(String key, long sinceMs) {
+        return new ListedObject(key, 1, "etag", sinceMs, "STANDARD", sinceMs);
+    }
+
+    private static List<KeyChange> changes(List<ListedObject> past, List<ListedObject> present) {
+        List<KeyChange> changes = new ArrayList<>();
+        new ListingDiff(past.iterator(), present.iterator(), THEN_MS)
+                .forEachRemaining(changes::add);
+        return changes;
+    }
+
+    @Test
+    void reportsDeletedOverwrittenAndAddedKeys() {
+        ListedObject unchanged = object("b", 100);
+        assertThat(
+                        changes(
+                                List.of(object("a", 1), unchanged, object("c", 2)),
+                                List.of(unchanged, object("c", 101), object("d", 102))))
+                .containsExactly(
+                        new KeyChange.Deleted(object("a", 1)),
+                        new KeyChange.Overwritten(object("c", 2), object("c", 101)),
+                        new KeyChange.Added(object("d", 102)));
+    }
+
+    @Test
+    void emptyListingsHaveNoChanges() {
+        Iterator<KeyChange> none =
+                new ListingDiff(
+                        List.<ListedObject>of().iterator(), List.<ListedObject>of().iterator(), 1);
+        assertThat(none.hasNext()).isFalse();
+    }
+
+    /** Keys beyond the Basic Multilingual Plane sort by code point, not by char. */
+    @Test
+    void matchesMapDifferenceForRandomListings() {
+        long seed = Long.getLong("seed", System.nanoTime());
+        System.out.println("ListingDiffTest seed: " + seed);
+        Random random = new Random(seed);
+        for (int round = 0; round < 2_000; round++) {
+            Map<String, ListedObject> past = new TreeMap<>(Listing::compareUtf8);
+            Map<String, ListedObject> present = new TreeMap<>(Listing::compareUtf8);
+            for (int i = random.nextInt(12); i > 0; i--) {
+                String key = key(random);
+                ListedObject then = object(key, 1 + random.nextInt(100));
+                switch (random.nextInt(4)) {
+                    case 0 -> past.put(key, then);
+                    case 1 -> present.put(key, object(key, 101));
+                    case 2 -> {
+                        past.put(key, then);
+                        present.put(key, object(key, 101));
+                    }
+                    default -> {
+                        past.put(key, then);
+                        present.put(key, then);
+                    }
+                }
+            }
+            TreeSet<String> keys = new TreeSet<>(Listing::compareUtf8);
+            keys.addAll(past.keySet());
+            keys.addAll(present.keySet());
+            List<KeyChange> expected = new ArrayList<>();
+            for (String key : keys) {
+                ListedObject then = past.get(key);
+                ListedObject now = present.get(key);
+                if (then != null && now == null) {
+                    expected.add(new KeyChange.Deleted(then));
+                } else if (then == null && now != null) {
+                    expected.add(new KeyChange.Added(now));
+                } else if (then != null && now != null && now.sinceMs() > THEN_MS) {
+                    expected.add(new KeyChange.Overwritten(then, now));
+                }
+            }
+            ListingDiff changes =
+                    new ListingDiff(past.values().iterator(), present.values().iterator(), THEN_MS);
+            List<KeyChange> found = new ArrayList<>();
+            changes.forEachRemaining(found::add);
+            assertThat(found).as("-Dseed=%d, round %d", seed, round).isEqualTo(expected);
+            assertThat(changes.scannedCount()).isEqualTo(keys.size());
+        }
+    }
+
+    private static String key(Random random) {
+        String[] letters = {"a", "b", "/", "\u00e9", "\uffee", "\ud83d\ude00"};
+        StringBuilder key = new StringBuilder("k");
+        for (int i = random.nextInt(3); i >= 0; i--) {
+            key.append(letters[random.nextInt(letters.length)]);
+        }
+        return key.toString();
+    }
+}

@@ -1,0 +1,72 @@
+package io.cyxcloud.placement.projection;
+
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.placement.projection.ProjectionPositions.Position;
+import io.cyxcloud.placement.projection.core.ProjectedTopics;
+import io.cyxcloud.placement.projection.core.ProjectedTopics.ProjectedTopic;
+
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The lag of the projection on one topic.
+ *
+ * @param behind the number of offsets not yet projected, including transaction markers
+ */
+public record ProjectionLag(Topic<?> topic, long behind) {
+    private static final int REQUEST_TIMEOUT_MS = 5_000;
+
+    /**
+     * Compares the offsets stored in the database with the topics' end offsets. Works whether or
+     * not a projection is running.
+     *
+     * @throws ProjectionException if the database query fails or no projection has ever run against
+     *     the database
+     * @throws LogUnavailableException if no broker responds within a few seconds
+     */
+    public static List<ProjectionLag> of(ProjectionConfig config, KafkaAccess kafka) {
+        Map<TopicPartition, Position> positions;
+        try (Connection database = ProjectionDatabase.connect(config)) {
+            positions = ProjectionPositions.read(database);
+        } catch (SQLException e) {
+            throw new ProjectionException(config + ": " + e.getMessage(), e);
+        }
+        try (KafkaConsumer<byte[], byte[]> consumer = consumer(kafka)) {
+            List<ProjectionLag> all = new ArrayList<>();
+            for (ProjectedTopic<?> source : ProjectedTopics.ALL) {
+                List<TopicPartition> partitions =
+                        consumer.partitionsFor(source.topic().name()).stream()
+                                .map(p -> new TopicPartition(p.topic(), p.partition()))
+                                .toList();
+                long behind = 0;
+                for (Map.Entry<TopicPartition, Long> end :
+                        consumer.endOffsets(partitions).entrySet()) {
+                    Position position = positions.get(end.getKey());
+                    behind += end.getValue() - (position == null ? 0 : position.nextOffset());
+                }
+                all.add(new ProjectionLag(source.topic(), behind));
+            }
+            return all;
+        } catch (KafkaException e) {
+            throw new LogUnavailableException("no broker is responding: " + e.getMessage(), e);
+        }
+    }
+
+    private static KafkaConsumer<byte[], byte[]> consumer(KafkaAccess kafka) {
+        return kafka.reader(
+                Map.of(
+                        "default.api.timeout.ms",
+                        REQUEST_TIMEOUT_MS,
+                        "request.timeout.ms",
+                        REQUEST_TIMEOUT_MS));
+    }
+}

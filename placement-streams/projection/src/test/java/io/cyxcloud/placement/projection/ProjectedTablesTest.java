@@ -1,0 +1,230 @@
+package io.cyxcloud.placement.projection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.events.query.ListedVersion;
+import io.cyxcloud.events.query.VersionsQuery;
+import io.cyxcloud.placement.api.NoSuchBucketException;
+import io.cyxcloud.placement.object.core.Given;
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/**
+ * Projects a random log into a real PostgreSQL with varying batch boundaries and injected failures.
+ */
+class ProjectedTablesTest {
+    private static EmbeddedPostgres postgres;
+
+    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final Random random = new Random(seed);
+
+    @BeforeAll
+    static void start() throws IOException {
+        postgres = EmbeddedPostgres.start();
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        postgres.close();
+    }
+
+    @Test
+    void everyPrefixAndBatchingGivesTheSameTables() throws SQLException {
+        List<ConsumerRecord<byte[], byte[]>> records =
+                new RandomLog(random, 1_000).interleaved(random);
+        try (TestSchema batched = schema(records)) {
+            int done = 0;
+            Set<String> filled =
+                    new HashSet<>(); // Some tables, such as uploads, have rows only at times.
+            for (int prefix : new int[] {500, records.size() / 2, records.size()}) {
+                batched.fold(records.subList(done, prefix), random, 40);
+                done = prefix;
+                try (TestSchema singleBatch = schema(records)) {
+                    singleBatch.fold(records.subList(0, prefix), UnaryOperator.identity());
+                    assertSameRows(batched, singleBatch);
+                }
+                batched.rows()
+                        .forEach((table, rows) -> {
+                            if (!rows.isEmpty()) {
+                                filled.add(table);
+                            }
+                        });
+            }
+            assertThat(filled).as("-Dseed=%d", seed).isEqualTo(batched.rows().keySet());
+            assertThat(batched.query("select count(distinct day) || ' ' || max(kind) from usage"))
+                    .as("lines of the first statement that closed the day")
+                    .containsExactly("1 tenant");
+        }
+    }
+
+    @Test
+    void resultIsIndependentOfTopicInterleaving() throws SQLException {
+        RandomLog log = new RandomLog(random, 500);
+        try (TestSchema one = schema(log.interleaved(random));
+                TestSchema other = schema(log.interleaved(random))) {
+            one.fold(log.interleaved(random), random, 300);
+            other.fold(log.interleaved(random), random, 300);
+            assertSameRows(one, other);
+        }
+    }
+
+    @Test
+    void connectionLossAtAnyStepNeitherLosesNorDuplicatesRows() throws SQLException {
+        List<ConsumerRecord<byte[], byte[]>> records =
+                new RandomLog(random, 300).interleaved(random);
+        try (TestSchema reference = schema(records);
+                TestSchema faulty = schema(records)) {
+            reference.fold(records, UnaryOperator.identity());
+            int failures = 0;
+            int step = 0;
+            List<ConsumerRecord<byte[], byte[]>> remaining = records;
+            while (!remaining.isEmpty()) {
+                int at = step;
+                boolean after = random.nextBoolean();
+                try {
+                    faulty.fold(
+                            remaining.subList(0, Math.min(remaining.size(), 400)),
+                            connection -> FailingConnection.at(at, after, connection));
+                } catch (SQLException e) {
+                    assertThat(ProjectionDatabase.isTransient(e)).as(e.toString()).isTrue();
+                    failures++;
+                    faulty.reconnect();
+                }
+                int before = remaining.size();
+                remaining = faulty.unprojected(records);
+                step =
+                        remaining.size() < before
+                                ? 0
+                                : step + 1; // Fail each batch at each of its steps.
+            }
+            assertThat(failures).isGreaterThan(20);
+            assertSameRows(faulty, reference);
+        }
+    }
+
+    /**
+     * Returns a random log in which the bucket still exists at the end, because a deleted bucket
+     * cannot be listed.
+     */
+    private RandomLog logWithBucket() {
+        RandomLog log = new RandomLog(random, 3_000);
+        try {
+            log.metadata.versions(new VersionsQuery(Given.BUCKET, "", "", "", null, 1));
+            return log;
+        } catch (NoSuchBucketException e) {
+            return logWithBucket();
+        }
+    }
+
+    @Test
+    void objectsTableMatchesMetadataListing() throws SQLException {
+        RandomLog log = logWithBucket();
+        List<ConsumerRecord<byte[], byte[]>> records = log.interleaved(random);
+        try (TestSchema tables = schema(records)) {
+            tables.fold(records, random, 1_000);
+            List<ListedVersion> listed =
+                    log.metadata
+                            .versions(new VersionsQuery(Given.BUCKET, "", "", "", null, 1_000))
+                            .entries();
+            assertThat(
+                            tables.query(
+                                    "select concat_ws(' ', key, version_id, delete_marker, etag)"
+                                            + " from objects order by key, sequence desc"))
+                    .as("-Dseed=%d", seed)
+                    .containsExactlyElementsOf(
+                            listed.stream().map(ProjectedTablesTest::describe).toList());
+            assertThat(tables.query("select key || etag from current_objects order by key"))
+                    .as("-Dseed=%d", seed)
+                    .containsExactlyElementsOf(
+                            listed.stream()
+                                    .filter(version -> version.latest() && !version.deleteMarker())
+                                    .map(version -> version.key() + version.etag())
+                                    .toList());
+        }
+    }
+
+    @Test
+    void resetRestartsProjection() throws SQLException {
+        List<ConsumerRecord<byte[], byte[]>> records =
+                new RandomLog(random, 300).interleaved(random);
+        try (TestSchema tables = schema(records)) {
+            tables.fold(records.subList(0, 500), random, 100);
+            Projection.reset(tables.config);
+            assertThat(tables.rows())
+                    .allSatisfy((table, rows) -> assertThat(rows).as(table).isEmpty());
+            assertThatThrownBy(() -> tables.fold(records.subList(500, 600), random, 100))
+                    .as("a projection that was already running")
+                    .isInstanceOf(PositionConflictException.class);
+            tables.reconnect();
+            tables.begin(records);
+            tables.fold(records, random, 100);
+            assertThat(tables.rows()).containsKey("objects");
+        }
+    }
+
+    @Test
+    void purgesOldAccessLogRows() throws SQLException {
+        List<ConsumerRecord<byte[], byte[]>> records =
+                new RandomLog(random, 1_000).interleaved(random);
+        try (TestSchema tables = schema(records)) {
+            tables.fold(records, random, 1_000);
+            String middle =
+                    "select (extract(epoch from percentile_disc(0.5) within group (order by at))"
+                            + " * 1000)::bigint from access_log";
+            long beforeMs = Long.parseLong(tables.query(middle).getFirst());
+            int later = tables.query(since(beforeMs)).size();
+            try (Connection database = ProjectionDatabase.connect(tables.config)) {
+                ProjectionDatabase.deleteAccessLogBefore(database, beforeMs);
+            }
+            assertThat(later).as("-Dseed=%d", seed).isPositive();
+            assertThat(tables.query("select request_id from access_log")).hasSize(later);
+            assertThat(tables.query(since(beforeMs))).hasSize(later);
+        }
+    }
+
+    private static String since(long timeMs) {
+        return "select request_id from access_log where at >= to_timestamp(%d / 1000.0)"
+                .formatted(timeMs);
+    }
+
+    private void assertSameRows(TestSchema one, TestSchema other) throws SQLException {
+        Map<String, List<String>> expected = other.rows();
+        one.rows()
+                .forEach((table, rows) ->
+                        assertThat(rows)
+                                .as("%s, -Dseed=%d", table, seed)
+                                .isEqualTo(expected.get(table)));
+    }
+
+    private static String describe(ListedVersion version) {
+        return String.join(
+                        " ",
+                        version.key(),
+                        version.name().text(),
+                        version.deleteMarker() ? "t" : "f",
+                        version.etag())
+                .strip();
+    }
+
+    private static TestSchema schema(List<ConsumerRecord<byte[], byte[]>> records)
+            throws SQLException {
+        TestSchema schema = new TestSchema(postgres);
+        schema.begin(records);
+        return schema;
+    }
+}

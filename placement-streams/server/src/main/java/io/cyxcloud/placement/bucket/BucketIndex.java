@@ -1,0 +1,143 @@
+package io.cyxcloud.placement.bucket;
+
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.placement.store.StoreKeys;
+
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Lists and counts buckets, for the cluster or for one owner. An index by owner and a counter per
+ * owner make a page cost as much as the rows it returns, and a count one lookup.
+ *
+ * <p>Index and counters are functions of the bucket rows. A store that has buckets but no index is
+ * indexed by its next event; until then reads scan the bucket rows. Written by the task's thread;
+ * read like {@link Rows}.
+ */
+final class BucketIndex {
+    private static final AvroCodec<BucketRow> BUCKET = AvroCodec.strict(BucketRow.class);
+
+    private final Rows rows;
+
+    BucketIndex(Rows rows) {
+        this.rows = rows;
+    }
+
+    BucketsResponse page(FindBuckets query) {
+        List<BucketRow> found = new ArrayList<>();
+        int max = query.countMax();
+        // One extra row shows whether the page is truncated.
+        scan(
+                query.owner(),
+                query.prefix(),
+                query.after(),
+                row -> found.add(row) && found.size() <= max);
+        boolean truncated = found.size() > max;
+        return new BucketsResponse(
+                truncated ? found.subList(0, max) : found, truncated, count(query.owner()));
+    }
+
+    /** Returns the number of buckets of an owner id, or of the cluster if {@code owner} is null. */
+    long count(@Nullable String owner) {
+        if (isBuilt()) {
+            return counter(owner == null ? StoreKeys.bucketCount() : StoreKeys.bucketCount(owner));
+        }
+        long[] count = {0};
+        scan(owner, "", "", _ -> ++count[0] > 0);
+        return count[0];
+    }
+
+    /** Builds the index if the store has none. Call it before an event changes the bucket rows. */
+    void build() {
+        if (isBuilt()) {
+            return;
+        }
+        List<BucketRow> all = new ArrayList<>();
+        scan(null, "", "", all::add);
+        for (BucketRow row : all) {
+            rows.mark(StoreKeys.ownedBucket(row.owner(), row.name()));
+            increment(StoreKeys.bucketCount(row.owner()), 1);
+        }
+        increment(
+                StoreKeys.bucketCount(),
+                all.size()); // Written last, because readers use the index once this row exists.
+    }
+
+    void add(String owner, String name) {
+        rows.mark(StoreKeys.ownedBucket(owner, name));
+        increment(StoreKeys.bucketCount(owner), 1);
+        increment(StoreKeys.bucketCount(), 1);
+    }
+
+    void remove(String owner, String name) {
+        rows.drop(StoreKeys.ownedBucket(owner, name));
+        increment(StoreKeys.bucketCount(owner), -1);
+        increment(StoreKeys.bucketCount(), -1);
+    }
+
+    private boolean isBuilt() {
+        return rows.findBytes(StoreKeys.bucketCount()) != null;
+    }
+
+    private void scan(
+            @Nullable String owner, String prefix, String after, Predicate<BucketRow> visitor) {
+        Predicate<@Nullable BucketRow> owned =
+                // a bucket may be deleted, or created by another owner, while the index is scanned
+                row ->
+                        row == null
+                                || (owner != null && !owner.equals(row.owner()))
+                                || visitor.test(row);
+        if (owner == null || !isBuilt()) {
+            Bytes first = StoreKeys.bucket(prefix);
+            rows.scan(
+                    from(first, StoreKeys.bucket(after)),
+                    StoreKeys.after(first),
+                    (_, row) -> owned.test(BUCKET.decode(row)));
+            return;
+        }
+        int nameAt = StoreKeys.ownedBucket(owner, "").get().length;
+        Bytes first = StoreKeys.ownedBucket(owner, prefix);
+        rows.scan(
+                from(first, StoreKeys.ownedBucket(owner, after)),
+                StoreKeys.after(first),
+                (key, _) -> {
+                    byte[] bytes = key.get();
+                    String name =
+                            new String(
+                                    bytes, nameAt, bytes.length - nameAt, StandardCharsets.UTF_8);
+                    return owned.test(rows.find(BUCKET, StoreKeys.bucket(name)));
+                });
+    }
+
+    private static Bytes from(Bytes first, Bytes after) {
+        return after.compareTo(first) < 0 ? first : StoreKeys.next(after);
+    }
+
+    private long counter(Bytes key) {
+        byte[] count = rows.findBytes(key);
+        return count == null ? 0 : ByteBuffer.wrap(count).getLong();
+    }
+
+    /** A counter of zero has no row, so a rebuilt index equals one that followed every event. */
+    private void increment(Bytes key, long by) {
+        long count = counter(key) + by;
+        if (count < 0) {
+            throw new IllegalStateException("negative bucket count at " + key);
+        }
+        if (count > 0) {
+            rows.putBytes(key, ByteBuffer.allocate(Long.BYTES).putLong(count).array());
+        } else if (by != 0) {
+            rows.drop(key);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.cyxcloud.placement.bucket;
+
+import io.cyxcloud.events.bucket.BucketCommand;
+import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
+import io.cyxcloud.events.bucket.BucketEvent;
+import io.cyxcloud.events.bucket.BucketEvent.BucketConfigured;
+import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
+import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
+import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionCancelled;
+import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionStarted;
+import io.cyxcloud.events.bucket.BucketEvent.BucketRulesAnnounced;
+import io.cyxcloud.events.bucket.BucketEvent.BucketRulesChanged;
+import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.state.SettingRow;
+import io.cyxcloud.placement.bucket.core.BucketFold;
+import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.placement.store.StoreKeys;
+
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Stores buckets and their configuration documents in {@link Rows}. */
+public final class BucketTables {
+    private static final AvroCodec<BucketRow> BUCKET = AvroCodec.strict(BucketRow.class);
+    private static final AvroCodec<SettingRow> SETTING = AvroCodec.strict(SettingRow.class);
+
+    private final Rows rows;
+    private final BucketIndex index;
+
+    public BucketTables(Rows rows) {
+        this.rows = rows;
+        this.index = new BucketIndex(rows);
+    }
+
+    @Nullable
+    public BucketRow bucket(String name) {
+        return rows.find(BUCKET, StoreKeys.bucket(name));
+    }
+
+    @Nullable SettingRow setting(String name, BucketSetting setting) {
+        return rows.find(SETTING, StoreKeys.setting(name, setting));
+    }
+
+    BucketsResponse buckets(FindBuckets query) {
+        return index.page(query);
+    }
+
+    /** Returns the owner's bucket count for a CreateBucket command, and 0 for other commands. */
+    public long ownedCount(BucketCommand command) {
+        return command instanceof CreateBucket create ? index.count(create.owner()) : 0;
+    }
+
+    /** Folds an event into the rows of its bucket. */
+    public void store(BucketEvent event) {
+        Bytes key = StoreKeys.bucket(event.name());
+        BucketRow before = bucket(event.name());
+        index.build();
+        BucketFold.apply(before, event)
+                .ifPresentOrElse(row -> rows.put(BUCKET, key, row), () -> rows.drop(key));
+        switch (event) {
+            case BucketConfigured configured -> storeSetting(configured);
+            case BucketCreated created -> index.add(created.owner(), created.name());
+            case BucketDeleted deleted -> {
+                index.remove(Objects.requireNonNull(before).owner(), deleted.name());
+                dropSettings(deleted.name());
+            }
+            case BucketDeletionStarted _,
+                    BucketDeletionCancelled _,
+                    BucketRulesChanged _,
+                    BucketRulesAnnounced _ -> {}
+        }
+    }
+
+    private void storeSetting(BucketConfigured configured) {
+        Bytes key = StoreKeys.setting(configured.name(), configured.setting());
+        if (configured.document() == null) {
+            rows.drop(key);
+        } else {
+            rows.put(
+                    SETTING,
+                    key,
+                    new SettingRow(configured.setting(), configured.document(), configured.atMs()));
+        }
+    }
+
+    private void dropSettings(String name) {
+        List<Bytes> keys = new ArrayList<>(); // At most one per kind of setting.
+        Bytes prefix = StoreKeys.settings(name);
+        rows.scan(prefix, StoreKeys.after(prefix), (key, _) -> keys.add(key));
+        keys.forEach(rows::drop);
+    }
+}

@@ -1,0 +1,310 @@
+package io.cyxcloud.placement.bucket.core;
+
+import io.cyxcloud.events.bucket.BucketCommand;
+import io.cyxcloud.events.bucket.BucketCommand.BeginBucketDeletion;
+import io.cyxcloud.events.bucket.BucketCommand.CancelBucketDeletion;
+import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
+import io.cyxcloud.events.bucket.BucketCommand.ConfirmBucketRules;
+import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
+import io.cyxcloud.events.bucket.BucketCommand.FinishBucketDeletion;
+import io.cyxcloud.events.bucket.BucketCommand.ForExistingBucket;
+import io.cyxcloud.events.bucket.BucketCommand.SetBucketVersioning;
+import io.cyxcloud.events.bucket.BucketCommand.SetObjectLock;
+import io.cyxcloud.events.bucket.BucketEvent;
+import io.cyxcloud.events.bucket.BucketEvent.BucketConfigured;
+import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
+import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
+import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionCancelled;
+import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionStarted;
+import io.cyxcloud.events.bucket.BucketEvent.BucketRulesAnnounced;
+import io.cyxcloud.events.bucket.BucketEvent.BucketRulesChanged;
+import io.cyxcloud.events.bucket.BucketRules;
+import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.bucket.BucketVersioning;
+import io.cyxcloud.events.bucket.DefaultRetention;
+import io.cyxcloud.events.query.BucketReply;
+import io.cyxcloud.events.query.BucketReply.BucketDone;
+import io.cyxcloud.events.query.BucketReply.BucketRejected;
+import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.state.BucketState.BucketDeleting;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.placement.runtime.core.Decision;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Decides bucket commands against the row for the bucket's name. Only the most recently started
+ * deletion may finish or be cancelled, so a superseded attempt is harmless. Each rule change gets
+ * the next revision here, and object partitions keep the highest revision that they receive.
+ */
+public final class BucketDecider {
+    /** The maximum length of a bucket name. The gateway enforces S3's other naming rules. */
+    public static final int NAME_LENGTH_MAX = 255;
+
+    private BucketDecider() {}
+
+    /**
+     * Decides one command.
+     *
+     * @param row the bucket with the command's name; null if there is none
+     * @param ownedCount for a CreateBucket, the number of buckets that its owner has; otherwise
+     *     unused
+     */
+    public static Decision<BucketEvent, BucketReply> decide(
+            @Nullable BucketRow row, long ownedCount, BucketCommand command) {
+        if (command.name().isEmpty() || command.name().length() > NAME_LENGTH_MAX) {
+            return rejected(
+                    Rejection.INVALID_ARGUMENT, "a bucket name must have 1 to 255 characters");
+        }
+        if (row == null) {
+            return switch (command) {
+                case CreateBucket create -> create(create, ownedCount);
+                case BeginBucketDeletion _,
+                        FinishBucketDeletion _,
+                        CancelBucketDeletion _,
+                        ConfigureBucket _,
+                        SetBucketVersioning _,
+                        SetObjectLock _,
+                        ConfirmBucketRules _ ->
+                        rejected(Rejection.NO_SUCH_BUCKET, command.name());
+            };
+        }
+        if (row.lastCommand().equals(command.commandId())) {
+            return Decision.reply(new BucketDone(row));
+        }
+        if (command instanceof ForExistingBucket targeted
+                && targeted.bucket() != null
+                && !targeted.bucket().equals(row.bucket())) {
+            return rejected(
+                    Rejection.NO_SUCH_BUCKET, command.name() + " now refers to a different bucket");
+        }
+        return switch (command) {
+            case CreateBucket _ -> rejected(Rejection.BUCKET_EXISTS, command.name());
+            case ConfigureBucket configure -> configure(row, configure);
+            case SetBucketVersioning set -> setVersioning(row, set);
+            case SetObjectLock set -> setObjectLock(row, set);
+            case ConfirmBucketRules confirm ->
+                    confirm.bucket().equals(row.bucket())
+                                    && confirm.revision() > row.announcedRevision()
+                                    && confirm.revision() <= row.rules().revision()
+                            ? accepted(
+                                    row,
+                                    new BucketRulesAnnounced(
+                                            confirm.commandId(),
+                                            row.name(),
+                                            row.bucket(),
+                                            confirm.revision(),
+                                            confirm.atMs()))
+                            : Decision.reply(new BucketDone(row));
+            case BeginBucketDeletion begin ->
+                    accepted(
+                            row,
+                            new BucketDeletionStarted(
+                                    begin.commandId(),
+                                    row.name(),
+                                    row.bucket(),
+                                    begin.deletion(),
+                                    begin.atMs()));
+            case FinishBucketDeletion finish ->
+                    isCurrent(row, finish.deletion())
+                            ? accepted(
+                                    row,
+                                    new BucketDeleted(
+                                            finish.commandId(),
+                                            row.name(),
+                                            row.bucket(),
+                                            finish.deletion(),
+                                            finish.atMs()))
+                            : superseded(row);
+            case CancelBucketDeletion cancel ->
+                    isCurrent(row, cancel.deletion())
+                            ? accepted(
+                                    row,
+                                    new BucketDeletionCancelled(
+                                            cancel.commandId(),
+                                            row.name(),
+                                            row.bucket(),
+                                            cancel.deletion(),
+                                            cancel.atMs()))
+                            : superseded(row);
+        };
+    }
+
+    private static Decision<BucketEvent, BucketReply> create(CreateBucket create, long ownedCount) {
+        long limit = create.ownerBucketsMax();
+        return limit > 0 && ownedCount >= limit
+                ? rejected(
+                        Rejection.TOO_MANY_BUCKETS,
+                        "You own " + ownedCount + " buckets and your limit is " + limit + ".")
+                : accepted(null, created(create));
+    }
+
+    private static Decision<BucketEvent, BucketReply> configure(
+            BucketRow row, ConfigureBucket configure) {
+        CommandId after = configure.expectedLastCommand();
+        if (after != null && !after.equals(row.lastCommand())) {
+            return rejected(
+                    Rejection.PRECONDITION_FAILED, "the bucket was changed by another command");
+        }
+        Bytes document = configure.document();
+        if (document != null && document.size() > BucketSetting.DOCUMENT_BYTES_MAX) {
+            return rejected(
+                    Rejection.INVALID_ARGUMENT,
+                    "the document has %d bytes: expected at most %d"
+                            .formatted(document.size(), BucketSetting.DOCUMENT_BYTES_MAX));
+        }
+        BucketConfigured configured =
+                new BucketConfigured(
+                        configure.commandId(),
+                        row.name(),
+                        row.bucket(),
+                        configure.setting(),
+                        document,
+                        configure.atMs());
+        if (!isBroadcastToObjectPartitions(configure.setting())) {
+            return accepted(row, configured);
+        }
+        BucketRules current = row.rules();
+        return accepted(
+                row,
+                configured,
+                rulesChanged(
+                        row,
+                        configure.commandId(),
+                        current.versioning(),
+                        current.objectLock(),
+                        current.defaultRetention(),
+                        configure.atMs()));
+    }
+
+    private static boolean isBroadcastToObjectPartitions(BucketSetting setting) {
+        return setting == BucketSetting.LIFECYCLE || setting == BucketSetting.NOTIFICATION;
+    }
+
+    private static Decision<BucketEvent, BucketReply> setVersioning(
+            BucketRow row, SetBucketVersioning set) {
+        BucketRules current = row.rules();
+        if (set.versioning() == current.versioning()) {
+            return Decision.reply(new BucketDone(row));
+        }
+        return switch (set.versioning()) {
+            case UNVERSIONED ->
+                    rejected(
+                            Rejection.INVALID_BUCKET_STATE,
+                            "versioning can be suspended but not removed");
+            case SUSPENDED ->
+                    current.objectLock()
+                            ? rejected(
+                                    Rejection.INVALID_BUCKET_STATE,
+                                    "versioning cannot be suspended while object lock is enabled")
+                            : changed(
+                                    row,
+                                    set.commandId(),
+                                    set.versioning(),
+                                    false,
+                                    null,
+                                    set.atMs());
+            case ENABLED ->
+                    changed(
+                            row,
+                            set.commandId(),
+                            set.versioning(),
+                            current.objectLock(),
+                            current.defaultRetention(),
+                            set.atMs());
+        };
+    }
+
+    private static Decision<BucketEvent, BucketReply> setObjectLock(
+            BucketRow row, SetObjectLock set) {
+        BucketRules current = row.rules();
+        if (current.versioning() != BucketVersioning.ENABLED) {
+            return rejected(
+                    Rejection.INVALID_BUCKET_STATE,
+                    "versioning must be enabled on the bucket to apply object lock");
+        }
+        boolean same =
+                current.objectLock()
+                        && Objects.equals(current.defaultRetention(), set.defaultRetention());
+        return same
+                ? Decision.reply(new BucketDone(row))
+                : changed(
+                        row,
+                        set.commandId(),
+                        current.versioning(),
+                        true,
+                        set.defaultRetention(),
+                        set.atMs());
+    }
+
+    private static Decision<BucketEvent, BucketReply> changed(
+            BucketRow row,
+            CommandId command,
+            BucketVersioning versioning,
+            boolean objectLock,
+            @Nullable DefaultRetention defaultRetention,
+            long atMs) {
+        return accepted(
+                row, rulesChanged(row, command, versioning, objectLock, defaultRetention, atMs));
+    }
+
+    private static BucketRulesChanged rulesChanged(
+            BucketRow row,
+            CommandId command,
+            BucketVersioning versioning,
+            boolean objectLock,
+            @Nullable DefaultRetention defaultRetention,
+            long atMs) {
+        return new BucketRulesChanged(
+                command,
+                row.name(),
+                row.bucket(),
+                new BucketRules(
+                        row.rules().revision() + 1, versioning, objectLock, defaultRetention),
+                atMs);
+    }
+
+    private static BucketCreated created(CreateBucket create) {
+        return new BucketCreated(
+                create.commandId(),
+                create.name(),
+                create.bucket(),
+                create.owner(),
+                create.location(),
+                create.atMs(),
+                create.objectLock());
+    }
+
+    private static boolean isCurrent(BucketRow row, DeletionId deletion) {
+        return row.state() instanceof BucketDeleting deleting
+                && deleting.deletion().equals(deletion);
+    }
+
+    private static Decision<BucketEvent, BucketReply> accepted(
+            @Nullable BucketRow before, BucketEvent... events) {
+        BucketRow after = before;
+        for (BucketEvent event : events) {
+            after = BucketFold.apply(after, event).orElse(after);
+        }
+        if (after == null) {
+            throw new IllegalStateException("no bucket row after applying " + List.of(events));
+        }
+        return Decision.of(new BucketDone(after), events);
+    }
+
+    private static Decision<BucketEvent, BucketReply> superseded(BucketRow row) {
+        return rejected(
+                Rejection.DELETION_SUPERSEDED,
+                row.name() + ": this deletion was superseded or cancelled");
+    }
+
+    private static Decision<BucketEvent, BucketReply> rejected(Rejection reason, String detail) {
+        return Decision.reply(new BucketRejected(reason, detail));
+    }
+}

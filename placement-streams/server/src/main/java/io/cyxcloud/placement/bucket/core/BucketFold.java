@@ -1,0 +1,119 @@
+package io.cyxcloud.placement.bucket.core;
+
+import io.cyxcloud.events.bucket.BucketEvent;
+import io.cyxcloud.events.bucket.BucketEvent.BucketConfigured;
+import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
+import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
+import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionCancelled;
+import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionStarted;
+import io.cyxcloud.events.bucket.BucketEvent.BucketRulesAnnounced;
+import io.cyxcloud.events.bucket.BucketEvent.BucketRulesChanged;
+import io.cyxcloud.events.bucket.BucketRules;
+import io.cyxcloud.events.bucket.BucketVersioning;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.state.BucketState;
+import io.cyxcloud.events.state.BucketState.BucketActive;
+import io.cyxcloud.events.state.BucketState.BucketDeleting;
+import io.cyxcloud.events.value.CommandId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
+
+/**
+ * Folds bucket events into the row for the bucket's name. Configuration documents are stored in
+ * separate rows.
+ */
+public final class BucketFold {
+    /**
+     * The rules of a bucket created with object lock. They must still be broadcast to the object
+     * partitions.
+     */
+    private static final BucketRules LOCKED =
+            new BucketRules(1, BucketVersioning.ENABLED, true, null);
+
+    private BucketFold() {}
+
+    /** Returns the row after the event, or empty if the bucket was deleted. */
+    public static Optional<BucketRow> apply(@Nullable BucketRow row, BucketEvent event) {
+        return switch (event) {
+            case BucketCreated created ->
+                    Optional.of(
+                            new BucketRow(
+                                    created.name(),
+                                    created.bucket(),
+                                    created.owner(),
+                                    created.location(),
+                                    created.atMs(),
+                                    new BucketActive(),
+                                    created.commandId(),
+                                    created.objectLock() ? LOCKED : BucketRules.NONE,
+                                    0));
+            case BucketDeletionStarted begun ->
+                    Optional.of(
+                            with(
+                                    requireRow(row, event),
+                                    new BucketDeleting(begun.deletion(), begun.atMs()),
+                                    begun.commandId()));
+            case BucketDeletionCancelled cancelled ->
+                    Optional.of(
+                            with(
+                                    requireRow(row, event),
+                                    new BucketActive(),
+                                    cancelled.commandId()));
+            case BucketDeleted _ -> Optional.empty();
+            case BucketConfigured configured -> {
+                BucketRow before = requireRow(row, event);
+                yield Optional.of(with(before, before.state(), configured.commandId()));
+            }
+            case BucketRulesChanged changed ->
+                    Optional.of(
+                            with(
+                                    requireRow(row, event),
+                                    changed.rules(),
+                                    requireRow(row, event).announcedRevision(),
+                                    changed.commandId()));
+            case BucketRulesAnnounced announced ->
+                    Optional.of(
+                            with(
+                                    requireRow(row, event),
+                                    requireRow(row, event).rules(),
+                                    announced.revision(),
+                                    announced.commandId()));
+        };
+    }
+
+    private static BucketRow requireRow(@Nullable BucketRow row, BucketEvent event) {
+        if (row == null) {
+            throw new IllegalStateException("event for a nonexistent bucket: " + event);
+        }
+        return row;
+    }
+
+    private static BucketRow with(BucketRow row, BucketState state, CommandId command) {
+        return new BucketRow(
+                row.name(),
+                row.bucket(),
+                row.owner(),
+                row.location(),
+                row.createdMs(),
+                state,
+                command,
+                row.rules(),
+                row.announcedRevision());
+    }
+
+    private static BucketRow with(
+            BucketRow row, BucketRules rules, long announcedRevision, CommandId command) {
+        return new BucketRow(
+                row.name(),
+                row.bucket(),
+                row.owner(),
+                row.location(),
+                row.createdMs(),
+                row.state(),
+                command,
+                rules,
+                announcedRevision);
+    }
+}

@@ -1,0 +1,63 @@
+package io.cyxcloud.placement.chunk;
+
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.state.ChunkRow;
+import io.cyxcloud.events.state.StreamPhase;
+import io.cyxcloud.events.state.StreamRow;
+import io.cyxcloud.placement.store.DigestFilter;
+
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects the content of a chunk store that is a function of the log alone: placed chunks and
+ * retained streams. It omits:
+ *
+ * <ul>
+ *   <li>the progress and results of garbage sweeps and node scans, which the wall clock schedules;
+ *   <li>streams without a known placement, whose lifetime depends on the wall clock;
+ *   <li>positions, which a digest lists separately, because event offsets change when the log moves
+ *       to other brokers.
+ * </ul>
+ */
+final class ChunkDigestFilter implements DigestFilter {
+    private static final AvroCodec<StreamRow> STREAM = AvroCodec.strict(StreamRow.class);
+
+    @Override
+    public byte @Nullable [] contentOf(Bytes key, byte[] row) {
+        return switch (key.get()[0]) {
+            case 'c' -> chunk(row);
+            case 't' -> stream(row);
+            case 0, 'h', 'q', 'w', 'W' -> null;
+            default -> row;
+        };
+    }
+
+    private static byte @Nullable [] chunk(byte[] bytes) {
+        ChunkRow row = ChunkView.CHUNK.decode(bytes);
+        return row.released() || row.shape() == null
+                ? null
+                : ChunkView.CHUNK.encode(row.withEmittedHealth(null).withOverdue(false));
+    }
+
+    private static byte @Nullable [] stream(byte[] bytes) {
+        StreamRow row = STREAM.decode(bytes);
+        if (row.phase() != StreamPhase.KEPT || (!row.placed() && row.sources().isEmpty())) {
+            return null;
+        }
+        return STREAM.encode(
+                new StreamRow(
+                        row.owners(),
+                        row.sources(),
+                        row.chunkCount(),
+                        row.placed() ? row.leaseEndMs() : 0,
+                        row.placed(),
+                        0,
+                        row.releasedMs(),
+                        StreamPhase.KEPT,
+                        0,
+                        0,
+                        row.nodes(),
+                        0));
+    }
+}

@@ -1,0 +1,34 @@
+package io.cyxcloud.placement.chunk;
+
+import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.placement.chunk.core.ChunkTally;
+import io.cyxcloud.placement.chunk.core.UnavailableNodes;
+import io.cyxcloud.placement.runtime.CachedRowCounter;
+
+import org.apache.kafka.common.utils.Bytes;
+
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Counts chunk rows by health. Each row is evaluated against the nodes that are unavailable when it
+ * is visited.
+ */
+final class ChunkRowCounter implements CachedRowCounter.Tally<List<ChunkCount>> {
+    private final ChunkTally tally = new ChunkTally();
+    private final Supplier<UnavailableNodes> unavailable;
+
+    ChunkRowCounter(Supplier<UnavailableNodes> unavailable) {
+        this.unavailable = unavailable;
+    }
+
+    @Override
+    public void add(Bytes key, byte[] row) {
+        tally.add(ChunkView.CHUNK.decode(row), unavailable.get());
+    }
+
+    @Override
+    public List<ChunkCount> counts() {
+        return tally.counts();
+    }
+}

@@ -1,0 +1,204 @@
+package io.cyxcloud.placement.chunk;
+
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.state.ChunkRow;
+import io.cyxcloud.events.state.NodesDownRow;
+import io.cyxcloud.events.state.ScanCursorRow;
+import io.cyxcloud.events.state.StreamRow;
+import io.cyxcloud.events.state.WatermarkRow;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.placement.store.StoreKeys;
+
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Stores the chunks and streams of one partition in {@link Rows}, with stream indexes by due time
+ * and by node.
+ */
+final class ChunkTables {
+    private static final AvroCodec<StreamRow> STREAM = AvroCodec.strict(StreamRow.class);
+    private static final AvroCodec<NodesDownRow> DOWN = AvroCodec.strict(NodesDownRow.class);
+    private static final AvroCodec<ScanCursorRow> SCAN = AvroCodec.strict(ScanCursorRow.class);
+    private static final AvroCodec<WatermarkRow> WATERMARK = AvroCodec.strict(WatermarkRow.class);
+
+    /** A chunk's index in its stream, and its row. */
+    record Chunk(int index, ChunkRow row) {}
+
+    private final Rows rows;
+
+    /**
+     * A lower bound on all due times. Scans start here to avoid skipping the same deleted entries
+     * repeatedly.
+     */
+    private long dueFromMs;
+
+    ChunkTables(Rows rows) {
+        this.rows = rows;
+    }
+
+    @Nullable ChunkRow chunk(ChunkId chunk) {
+        return rows.find(ChunkView.CHUNK, key(chunk));
+    }
+
+    /**
+     * Writes the row, or deletes it if the chunk is released and no node holds any of its shards.
+     */
+    void put(ChunkId chunk, ChunkRow row) {
+        if (row.released() && row.holders().isEmpty()) {
+            rows.drop(key(chunk));
+        } else {
+            rows.put(ChunkView.CHUNK, key(chunk), row);
+        }
+    }
+
+    /** Returns up to {@code countMax} chunks of a stream, starting at index {@code first}. */
+    List<Chunk> chunks(StreamId stream, int first, int countMax) {
+        List<Chunk> found = new ArrayList<>();
+        rows.scan(
+                StoreKeys.chunk(stream, first),
+                StoreKeys.after(StoreKeys.chunks(stream)),
+                (key, row) -> {
+                    found.add(new Chunk(StoreKeys.chunkIndex(key), ChunkView.CHUNK.decode(row)));
+                    return found.size() < countMax;
+                });
+        return found;
+    }
+
+    boolean hasChunks(StreamId stream) {
+        return !rows.isEmpty(StoreKeys.chunks(stream));
+    }
+
+    @Nullable StreamRow stream(StreamId stream) {
+        return rows.find(STREAM, StoreKeys.stream(stream));
+    }
+
+    /** Writes the changes to a stream's row and updates the due-time and node indexes. */
+    void replace(StreamId stream, @Nullable StreamRow before, @Nullable StreamRow after) {
+        long dueBefore = before == null ? 0 : before.dueMs();
+        long dueAfter = after == null ? 0 : after.dueMs();
+        if (dueBefore != dueAfter) {
+            if (dueBefore > 0) {
+                rows.drop(StoreKeys.due(dueBefore, stream));
+            }
+            if (dueAfter > 0) {
+                rows.mark(StoreKeys.due(dueAfter, stream));
+                dueFromMs = Math.min(dueFromMs, dueAfter);
+            }
+        }
+        List<NodeId> nodesBefore = before == null ? List.of() : before.nodes();
+        List<NodeId> nodesAfter = after == null ? List.of() : after.nodes();
+        if (!nodesBefore.equals(nodesAfter)) {
+            without(nodesBefore, nodesAfter)
+                    .forEach(node -> rows.drop(StoreKeys.streamOnNode(node, stream)));
+            without(nodesAfter, nodesBefore)
+                    .forEach(node -> rows.mark(StoreKeys.streamOnNode(node, stream)));
+        }
+        if (after == null) {
+            rows.drop(StoreKeys.stream(stream));
+        } else if (!after.equals(before)) {
+            rows.put(STREAM, StoreKeys.stream(stream), after);
+        }
+    }
+
+    /**
+     * Returns false if {@link #due} is known to find nothing, or if {@code nowMs} is 0 (unknown).
+     */
+    boolean mayHaveDue(long nowMs) {
+        return nowMs > 0 && dueFromMs <= nowMs;
+    }
+
+    /** Returns the streams that are due at {@code nowMs}, most overdue first. */
+    List<StreamId> due(long nowMs, int countMax) {
+        List<StreamId> due = new ArrayList<>();
+        rows.scan(
+                StoreKeys.dueBefore(dueFromMs),
+                StoreKeys.dueBefore(nowMs + 1),
+                (key, _) -> {
+                    if (due.isEmpty()) {
+                        dueFromMs = StoreKeys.dueMs(key);
+                    }
+                    due.add(StoreKeys.dueStream(key));
+                    return due.size() < countMax;
+                });
+        if (due.isEmpty()) {
+            dueFromMs = Math.max(dueFromMs, nowMs + 1);
+        }
+        return due;
+    }
+
+    /**
+     * Returns the streams with shards on a node, starting at {@code first}, in unsigned id order.
+     */
+    List<StreamId> streamsOn(NodeId node, StreamId first, int countMax) {
+        List<StreamId> streams = new ArrayList<>();
+        rows.scan(
+                StoreKeys.streamOnNode(node, first),
+                StoreKeys.after(StoreKeys.streamsOnNode(node)),
+                (key, _) -> {
+                    streams.add(StoreKeys.streamOfNodeIndexKey(key));
+                    return streams.size() < countMax;
+                });
+        return streams;
+    }
+
+    NodesDownRow down() {
+        NodesDownRow row = rows.find(DOWN, StoreKeys.nodesDown());
+        return row == null ? NodesDownRow.NONE : row;
+    }
+
+    void putDown(NodesDownRow row) {
+        rows.put(DOWN, StoreKeys.nodesDown(), row);
+    }
+
+    /** Returns the unfinished scans by node. */
+    NavigableMap<NodeId, ScanCursorRow> scans() {
+        NavigableMap<NodeId, ScanCursorRow> scans = new TreeMap<>();
+        Bytes table = StoreKeys.table('w');
+        rows.scan(
+                table,
+                StoreKeys.after(table),
+                (key, row) -> {
+                    scans.put(StoreKeys.nodeOfScanKey(key), SCAN.decode(row));
+                    return true;
+                });
+        return scans;
+    }
+
+    void putScan(NodeId node, ScanCursorRow row) {
+        rows.put(SCAN, StoreKeys.nodeScan(node), row);
+    }
+
+    void dropScan(NodeId node) {
+        rows.drop(StoreKeys.nodeScan(node));
+    }
+
+    @Nullable WatermarkRow watermark(int objectPartition) {
+        return rows.find(WATERMARK, StoreKeys.watermark(objectPartition));
+    }
+
+    void putWatermark(int objectPartition, WatermarkRow row) {
+        rows.put(WATERMARK, StoreKeys.watermark(objectPartition), row);
+    }
+
+    private static List<NodeId> without(List<NodeId> nodes, List<NodeId> others) {
+        Set<NodeId> remaining = new LinkedHashSet<>(nodes);
+        remaining.removeAll(new HashSet<>(others));
+        return List.copyOf(remaining);
+    }
+
+    private static Bytes key(ChunkId chunk) {
+        return StoreKeys.chunk(chunk.stream(), chunk.index());
+    }
+}

@@ -1,0 +1,121 @@
+package io.cyxcloud.placement.chunk;
+
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.events.query.MetadataTable;
+import io.cyxcloud.events.state.ChunkRow;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
+import io.cyxcloud.placement.chunk.core.UnavailableNodes;
+import io.cyxcloud.placement.runtime.CachedRowCounter;
+import io.cyxcloud.placement.runtime.OpenPartition;
+import io.cyxcloud.placement.runtime.PartitionDigester;
+import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.placement.store.StoreKeys;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Read access to a chunk partition. The applied offsets of placements and of shard events are
+ * tracked separately. Thread-safe. Reads throw {@link
+ * io.cyxcloud.placement.runtime.NotServedException} once the partition is closed.
+ */
+public final class ChunkView {
+    static final AvroCodec<ChunkRow> CHUNK = AvroCodec.strict(ChunkRow.class);
+
+    private final OpenPartition<Void> open;
+    private final OpenPartition<Void> shardEvents;
+    private final Rows rows;
+    private final PartitionDigester digests;
+    private final CachedRowCounter<List<ChunkCount>> counts;
+    private final Supplier<UnavailableNodes> unavailable;
+
+    /**
+     * Creates a view.
+     *
+     * @param open tracks the applied offset of placements
+     * @param shardEvents tracks the applied offset of shard events
+     */
+    public ChunkView(
+            OpenPartition<Void> open,
+            OpenPartition<Void> shardEvents,
+            Rows rows,
+            Supplier<UnavailableNodes> unavailable) {
+        this.open = open;
+        this.shardEvents = shardEvents;
+        this.rows = rows;
+        this.digests =
+                new PartitionDigester(
+                        MetadataTable.CHUNKS,
+                        open,
+                        rows,
+                        ChunkProcessor.SOURCES,
+                        new ChunkDigestFilter());
+        this.counts =
+                new CachedRowCounter<>(open, rows, 'c', () -> new ChunkRowCounter(unavailable));
+        this.unavailable = unavailable;
+    }
+
+    public OpenPartition<Void> open() {
+        return open;
+    }
+
+    /**
+     * Returns the tracker for the applied offset of shard events. Use it only for waiting, not for
+     * reading.
+     */
+    public OpenPartition<Void> shardEvents() {
+        return shardEvents;
+    }
+
+    public PartitionDigester digests() {
+        return digests;
+    }
+
+    /** Returns the counter of this partition's chunks. */
+    public CachedRowCounter<List<ChunkCount>> counts() {
+        return counts;
+    }
+
+    /**
+     * Returns the shards recorded for a node, in the order of the node's inventory.
+     *
+     * @param from the first chunk to examine, or null to start at the beginning
+     * @param chunksMax the maximum number of chunks to examine
+     */
+    public HeldShardsResponse heldShards(NodeId node, @Nullable ChunkId from, int chunksMax) {
+        return open.read(() -> new NodeShardScan(rows, node, chunksMax).from(from));
+    }
+
+    /** Returns the placed and unreleased chunks of a stream, in index order. */
+    public List<ChunkLocation> chunks(StreamId stream, int first, int count) {
+        return open.readAtomically(() -> {
+            UnavailableNodes unavailableNow = unavailable.get();
+            List<ChunkLocation> found = new ArrayList<>();
+            rows.scan(
+                    StoreKeys.chunk(stream, first),
+                    StoreKeys.after(
+                            StoreKeys.chunk(
+                                    stream,
+                                    (int) Math.min(Integer.MAX_VALUE, (long) first + count - 1))),
+                    (key, row) -> {
+                        int index = StoreKeys.chunkIndex(key);
+                        ChunkHealthEvaluator.locate(
+                                        new ChunkId(stream, index),
+                                        CHUNK.decode(row),
+                                        unavailableNow)
+                                .ifPresent(found::add);
+                        return true;
+                    });
+            return found;
+        });
+    }
+}

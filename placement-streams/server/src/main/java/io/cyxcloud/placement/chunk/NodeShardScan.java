@@ -1,0 +1,93 @@
+package io.cyxcloud.placement.chunk;
+
+import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.query.HeldShard;
+import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.events.state.ChunkRow;
+import io.cyxcloud.events.state.ChunkShape;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.store.Rows;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * Reads one page of the shards that a chunk partition records for a node, using the index of
+ * streams by node. The page is not a snapshot: each chunk's row is read as it is visited. Not
+ * thread-safe.
+ */
+final class NodeShardScan {
+    private static final StreamId FIRST_STREAM = new StreamId(new UUID(0, 0));
+
+    private final ChunkTables tables;
+    private final NodeId node;
+    private final List<HeldShard> shards = new ArrayList<>();
+    private int chunksRemaining;
+
+    NodeShardScan(Rows rows, NodeId node, int chunksMax) {
+        this.tables = new ChunkTables(rows);
+        this.node = node;
+        this.chunksRemaining = chunksMax;
+    }
+
+    HeldShardsResponse from(@Nullable ChunkId first) {
+        StreamId firstStream = first == null ? FIRST_STREAM : first.stream();
+        // One extra stream gives the start of the next page.
+        for (StreamId stream : tables.streamsOn(node, firstStream, chunksRemaining + 1)) {
+            ChunkId begin =
+                    first != null && stream.equals(first.stream()) ? first : new ChunkId(stream, 0);
+            @Nullable ChunkId next = collect(begin);
+            if (next != null) {
+                return new HeldShardsResponse(shards, next);
+            }
+        }
+        return new HeldShardsResponse(shards, null);
+    }
+
+    /**
+     * Collects a stream's chunks. Returns the first chunk that does not fit in the page, or null if
+     * all fit.
+     */
+    private @Nullable ChunkId collect(ChunkId first) {
+        if (chunksRemaining == 0) {
+            return first;
+        }
+        List<ChunkTables.Chunk> chunks =
+                tables.chunks(first.stream(), first.index(), chunksRemaining + 1);
+        if (chunks.isEmpty()) {
+            chunksRemaining--; // A stream without chunk rows counts too, so that the work per page
+                               // stays bounded.
+        }
+        for (ChunkTables.Chunk chunk : chunks) {
+            ChunkId id = new ChunkId(first.stream(), chunk.index());
+            if (chunksRemaining == 0) {
+                return id;
+            }
+            chunksRemaining--;
+            collect(id, chunk.row());
+        }
+        return null;
+    }
+
+    private void collect(ChunkId chunk, ChunkRow row) {
+        ChunkShape shape = row.shape();
+        int sizeBytes = shape == null ? 0 : shape.shardSizeBytes();
+        for (ShardHolder holder : row.holders()) {
+            if (holder.node().equals(node)) {
+                ShardId shard = new ShardId(chunk, holder.index());
+                shards.add(
+                        new HeldShard(
+                                shard,
+                                holder.state(),
+                                row.released() || holder.retired(),
+                                sizeBytes));
+            }
+        }
+    }
+}

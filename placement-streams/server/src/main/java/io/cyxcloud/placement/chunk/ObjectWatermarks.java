@@ -1,0 +1,63 @@
+package io.cyxcloud.placement.chunk;
+
+import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
+import io.cyxcloud.events.state.WatermarkRow;
+import io.cyxcloud.placement.clock.core.PartitionClock;
+
+/**
+ * The watermarks of all object partitions as seen by one chunk partition. Confined to the task's
+ * thread.
+ */
+final class ObjectWatermarks {
+    private final ChunkTables tables;
+    private long timeMs;
+    private long highestMs;
+
+    ObjectWatermarks(ChunkTables tables) {
+        this.tables = tables;
+        load();
+    }
+
+    /**
+     * Returns the lowest watermark, or 0 if unknown. All older references from every object
+     * partition have been folded here.
+     */
+    long timeMs() {
+        return timeMs;
+    }
+
+    /**
+     * Returns whether every watermark is close to a wall-clock time, Unix ms. Otherwise a rebuild
+     * may be passing a period in which log time was ahead. Commits that follow the correction are
+     * then not folded yet, although the watermarks have passed their leases.
+     */
+    boolean isCurrent(long nowMs) {
+        if (nowMs == Long.MAX_VALUE) {
+            return true; // An offline replay has no clock and deletes no shards.
+        }
+        return PartitionClock.agree(nowMs, timeMs) && PartitionClock.agree(nowMs, highestMs);
+    }
+
+    void apply(ObjectWatermark watermark) {
+        WatermarkRow before = tables.watermark(watermark.partition());
+        // A watermark decreases after a confirmed backward jump. A lower one only delays deletion.
+        if (before == null || before.watermarkMs() != watermark.watermarkMs()) {
+            tables.putWatermark(
+                    watermark.partition(),
+                    new WatermarkRow(watermark.partitionCount(), watermark.watermarkMs()));
+            load();
+        }
+    }
+
+    private void load() {
+        WatermarkRow first = tables.watermark(0);
+        timeMs = first == null ? 0 : first.watermarkMs();
+        highestMs = timeMs;
+        for (int partition = 1; first != null && partition < first.partitionCount(); partition++) {
+            WatermarkRow row = tables.watermark(partition);
+            long upToMs = row == null ? 0 : row.watermarkMs();
+            timeMs = Math.min(timeMs, upToMs);
+            highestMs = Math.max(highestMs, upToMs);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.cyxcloud.placement.chunk;
+
+import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.state.StreamPhase;
+import io.cyxcloud.events.state.StreamRow;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.chunk.core.StreamFold;
+import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.placement.store.StoreKeys;
+
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Applies history trims to the streams of one chunk partition. A released stream waits in the due
+ * index until it leaves the history window. After a trim, this class scans that index in bounded
+ * steps and makes the trimmed streams due immediately; {@link GarbageSweep} deletes them.
+ *
+ * <p>The log alone determines which streams a trim covers. The scan affects only when they are
+ * found, and starts again after a restart. Confined to the task's thread.
+ */
+final class TrimScan {
+    private static final AvroCodec<HistoryTrimmed> TRIM = AvroCodec.strict(HistoryTrimmed.class);
+
+    /** One row lookup each: a step takes about 10 ms. */
+    private static final int STREAMS_PER_STEP_MAX = 500;
+
+    private final Rows rows;
+    private final ChunkTables tables;
+    private final Map<Integer, HistoryTrimmed> trims = new HashMap<>();
+    private @Nullable Bytes cursor;
+
+    TrimScan(Rows rows, ChunkTables tables) {
+        this.rows = rows;
+        this.tables = tables;
+        Bytes table = StoreKeys.table('T');
+        rows.scan(
+                table,
+                StoreKeys.after(table),
+                (_, row) -> {
+                    HistoryTrimmed trim = TRIM.decode(row);
+                    trims.put(trim.partition(), trim);
+                    return true;
+                });
+        cursor = rows.findBytes(StoreKeys.trimScan()) == null ? null : StoreKeys.dueBefore(0);
+    }
+
+    /** Stores a trim and restarts the scan. A duplicate or an older trim has no effect. */
+    void apply(HistoryTrimmed trim) {
+        HistoryTrimmed before = trims.get(trim.partition());
+        if (before != null
+                && before.beforeMs() >= trim.beforeMs()
+                && before.offset() >= trim.offset()) {
+            return;
+        }
+        trims.put(trim.partition(), trim);
+        rows.put(TRIM, StoreKeys.trim(trim.partition()), trim);
+        rows.mark(StoreKeys.trimScan());
+        cursor = StoreKeys.dueBefore(0);
+    }
+
+    /**
+     * Returns the row with all trims so far applied. Use it for changes that may move a stream
+     * behind the scan's cursor.
+     */
+    StreamRow applyTo(StreamRow row) {
+        return StreamFold.trimmed(row, trims);
+    }
+
+    boolean isPending() {
+        return cursor != null;
+    }
+
+    /** Scans the next part of the due index. */
+    void step() {
+        Bytes from = cursor;
+        if (from == null) {
+            return;
+        }
+        List<Bytes> keys = new ArrayList<>();
+        rows.scan(
+                from,
+                StoreKeys.after(StoreKeys.table('q')),
+                (key, _) -> keys.add(key) && keys.size() < STREAMS_PER_STEP_MAX);
+        for (Bytes key : keys) {
+            StreamId stream = StoreKeys.dueStream(key);
+            StreamRow row = tables.stream(stream);
+            if (row != null && row.phase() == StreamPhase.KEPT) {
+                tables.replace(stream, row, applyTo(row));
+            }
+        }
+        cursor = keys.size() < STREAMS_PER_STEP_MAX ? null : StoreKeys.next(keys.getLast());
+        if (cursor == null) {
+            rows.drop(StoreKeys.trimScan());
+        }
+    }
+}

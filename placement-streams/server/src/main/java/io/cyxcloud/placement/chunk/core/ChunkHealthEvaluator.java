@@ -1,0 +1,233 @@
+package io.cyxcloud.placement.chunk.core;
+
+import io.cyxcloud.events.chunk.ChunkHealth;
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.chunk.ShardLocation;
+import io.cyxcloud.events.chunk.ShardState;
+import io.cyxcloud.events.state.ChunkRow;
+import io.cyxcloud.events.state.ChunkShape;
+import io.cyxcloud.events.state.ShardMove;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Evaluates a chunk's health from its row and the set of unavailable nodes. */
+public final class ChunkHealthEvaluator {
+    private ChunkHealthEvaluator() {}
+
+    /**
+     * Returns whether a write quorum of shards was ever stored at the same time. Any combination of
+     * shards counts.
+     */
+    public static boolean hasQuorum(ChunkRow row) {
+        return row.shape() != null && row.storedMax() >= row.shape().scheme().writeQuorum();
+    }
+
+    /** Returns the indexes of the shards stored on nodes that are not down. */
+    static BitSet availableShards(ChunkRow row, UnavailableNodes unavailable) {
+        return stored(
+                row.holders().stream()
+                        .filter(holder -> !unavailable.down().contains(holder.node()))
+                        .toList());
+    }
+
+    /** Returns the chunk's health, assuming that no node is draining. */
+    public static ChunkHealth health(ChunkRow row, Set<NodeId> down) {
+        return health(row, UnavailableNodes.down(down));
+    }
+
+    /** Returns the chunk's health. Shards on nodes that are down are unavailable. */
+    public static ChunkHealth health(ChunkRow row, UnavailableNodes unavailable) {
+        BitSet availableShards = availableShards(row, unavailable);
+        BitSet missing = new BitSet();
+        for (ShardHolder holder : row.holders()) {
+            boolean isDown = unavailable.down().contains(holder.node());
+            switch (holder.state()) {
+                case STORED -> {
+                    if (isDown) {
+                        missing.set(holder.index());
+                    }
+                }
+                case GONE -> missing.set(holder.index());
+                case NOT_SEEN -> {
+                    if (isDown && holder.assigned()) {
+                        missing.set(holder.index());
+                    }
+                }
+            }
+        }
+        if (row.overdue()) {
+            missing.or(unreportedShards(row));
+        }
+        missing.andNot(availableShards);
+        int availableCount = availableShards.cardinality();
+        ShardMove move = row.move();
+        boolean isMoving = move != null && isMoving(row, move, unavailable);
+        availableShards.andNot(shardsOnStableNodes(row, unavailable));
+        if (move != null && isMoving) {
+            availableShards.set(move.index());
+        }
+        return new ChunkHealth(
+                missing.stream().boxed().toList(),
+                availableCount,
+                availableShards.stream().boxed().toList());
+    }
+
+    /**
+     * Returns how many of the chunk's shards are on this draining node and on no stable node. The
+     * chunk depends on the node until this is 0. Returns 0 for a chunk that is released or may
+     * never be committed.
+     */
+    public static int dependentShardCount(ChunkRow row, NodeId node, UnavailableNodes unavailable) {
+        if (row.shape() == null || row.released() || !(hasQuorum(row) || row.overdue())) {
+            return 0;
+        }
+        BitSet onNode = new BitSet();
+        row.holders().stream()
+                .filter(holder -> holder.state() == ShardState.STORED)
+                .filter(holder -> holder.node().equals(node))
+                .forEach(holder -> onNode.set(holder.index()));
+        onNode.andNot(shardsOnStableNodes(row, unavailable));
+        return onNode.cardinality();
+    }
+
+    /**
+     * Returns the duplicate copies that can be deleted, provided that every shard is on a stable
+     * node. The source of a move is removed first. Next is the original copy on a node that was
+     * unavailable, because its replacement was placed to fit the rest of the chunk.
+     */
+    public static List<ShardHolder> surplusCopies(ChunkRow row, UnavailableNodes unavailable) {
+        ChunkShape shape = row.shape();
+        if (shape == null
+                || row.released()
+                || row.holders().size() <= shape.scheme().totalShards()) {
+            return List.of();
+        }
+        Map<Integer, List<ShardHolder>> copies =
+                row.holders().stream()
+                        .filter(holder -> holder.state() == ShardState.STORED)
+                        .filter(holder -> unavailable.isStable(holder.node()))
+                        .collect(Collectors.groupingBy(ShardHolder::index));
+        if (copies.size() < shape.scheme().totalShards()) {
+            return List.of();
+        }
+        return copies.values().stream()
+                .flatMap(shardCopies -> shardCopies.stream().sorted(keptFirst(row.move())).skip(1))
+                .toList();
+    }
+
+    private static Comparator<ShardHolder> keptFirst(@Nullable ShardMove move) {
+        return Comparator.<ShardHolder>comparingInt(copy -> removalPriority(copy, move))
+                .thenComparing(ShardHolder::node);
+    }
+
+    private static int removalPriority(ShardHolder copy, @Nullable ShardMove move) {
+        if (move != null && move.index() == copy.index()) {
+            if (copy.node().equals(move.to())) {
+                return 0;
+            }
+            if (copy.node().equals(move.from())) {
+                return 3;
+            }
+        }
+        return copy.assigned() ? 2 : 1;
+    }
+
+    /**
+     * Returns whether the move is pending: its target is stable, and its source is the only stable
+     * node with the shard.
+     */
+    private static boolean isMoving(ChunkRow row, ShardMove move, UnavailableNodes unavailable) {
+        return unavailable.isStable(move.to())
+                && row.holders().stream()
+                        .filter(holder -> holder.index() == move.index())
+                        .filter(holder -> holder.state() == ShardState.STORED)
+                        .map(ShardHolder::node)
+                        .filter(unavailable::isStable)
+                        .toList()
+                        .equals(List.of(move.from()));
+    }
+
+    /**
+     * Returns the chunk's location for readers, or empty if the chunk is not yet placed or is
+     * released.
+     */
+    public static Optional<ChunkLocation> locate(
+            ChunkId chunk, ChunkRow row, UnavailableNodes unavailable) {
+        ChunkShape shape = row.shape();
+        if (shape == null || row.released()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new ChunkLocation(
+                        chunk,
+                        shape.storageClass(),
+                        shape.scheme(),
+                        shape.lengthBytes(),
+                        shape.shardSizeBytes(),
+                        row.holders().stream()
+                                .filter(ChunkHealthEvaluator::mayHold)
+                                .map(holder ->
+                                        new ShardLocation(
+                                                holder.index(),
+                                                holder.node(),
+                                                holder.state() == ShardState.STORED))
+                                .toList(),
+                        health(row, unavailable),
+                        shape.datacenters()));
+    }
+
+    /**
+     * Returns the indexes of the shards that have no shard event yet. The result is empty before
+     * the placement.
+     */
+    static BitSet unreportedShards(ChunkRow row) {
+        BitSet unreportedShards = new BitSet();
+        if (row.shape() != null) {
+            unreportedShards.set(0, row.shape().scheme().totalShards());
+        }
+        for (ShardHolder holder : row.holders()) {
+            if (holder.state() != ShardState.NOT_SEEN) {
+                unreportedShards.clear(holder.index());
+            }
+        }
+        return unreportedShards;
+    }
+
+    /** Returns the indexes of the shards stored on any node, including nodes that are down. */
+    static BitSet stored(List<ShardHolder> holders) {
+        BitSet indexes = new BitSet();
+        for (ShardHolder holder : holders) {
+            if (holder.state() == ShardState.STORED) {
+                indexes.set(holder.index());
+            }
+        }
+        return indexes;
+    }
+
+    /** Returns the indexes of the shards stored on a node that is neither down nor draining. */
+    private static BitSet shardsOnStableNodes(ChunkRow row, UnavailableNodes unavailable) {
+        return stored(
+                row.holders().stream()
+                        .filter(holder -> unavailable.isStable(holder.node()))
+                        .toList());
+    }
+
+    private static boolean mayHold(ShardHolder holder) {
+        return switch (holder.state()) {
+            case STORED -> true;
+            case NOT_SEEN -> holder.assigned();
+            case GONE -> false;
+        };
+    }
+}

@@ -1,0 +1,72 @@
+package io.cyxcloud.placement.chunk.core;
+
+import io.cyxcloud.events.value.StreamManifest;
+
+/**
+ * The timing of garbage collection. All values are in ms of the object partitions' log time.
+ *
+ * @param horizonMs the history window: the time from a stream's release to the deletion of its
+ *     shards
+ * @param unplacedMs the time from a shard's acknowledgement to its deletion if its stream is never
+ *     placed; must exceed the longest lease of a writer
+ * @param checkAfterMs the time from a placement to the check that the stream is committed and
+ *     durable; must exceed the longest push, or in-flight shards are rebuilt
+ * @param watermarkIntervalMs how often an object partition emits its watermark
+ * @param resendAfterMs the initial backoff before unconfirmed delete commands are resent; doubles
+ *     with each attempt, up to a day
+ * @param tombstoneRetentionMs how long the row of a fully deleted stream is kept, so that late
+ *     shards are deleted too
+ */
+public record GarbageLimits(
+        long horizonMs,
+        long unplacedMs,
+        long checkAfterMs,
+        long watermarkIntervalMs,
+        long resendAfterMs,
+        long tombstoneRetentionMs) {
+    private static final long SECOND = 1_000;
+    private static final long MINUTE = 60 * SECOND;
+    private static final long HOUR = 60 * MINUTE;
+
+    /** Deletes are resent daily to a node that never returns, and immediately to one that does. */
+    private static final long RESEND_MS_MAX = 24 * HOUR;
+
+    /** One week of history, as designed, and one day of margin over the longest lease. */
+    public static final GarbageLimits DEFAULT =
+            of(7 * 24 * HOUR, StreamManifest.LEASE_MS_MAX + 24 * HOUR);
+
+    public GarbageLimits {
+        if (horizonMs < 0
+                || unplacedMs < 1
+                || checkAfterMs < 1
+                || watermarkIntervalMs < 1
+                || resendAfterMs < 1
+                || tombstoneRetentionMs < 1) {
+            throw new IllegalArgumentException("expected positive times: " + this);
+        }
+    }
+
+    /**
+     * Derives the other limits from the history window, so that tests with a short window do not
+     * wait for hours.
+     */
+    public static GarbageLimits of(long horizonMs, long unplacedMs) {
+        return new GarbageLimits(
+                horizonMs,
+                unplacedMs,
+                Math.clamp(horizonMs, SECOND, 10 * MINUTE),
+                Math.clamp(horizonMs / 100, SECOND / 2, 5 * MINUTE),
+                Math.clamp(horizonMs / 10, 5 * SECOND, HOUR),
+                Math.clamp(horizonMs, MINUTE, 24 * HOUR));
+    }
+
+    /**
+     * Returns the backoff between one round of delete commands and the next.
+     *
+     * @param deleteAttempts the number of consecutive earlier rounds
+     */
+    long resendAfterMs(int deleteAttempts) {
+        int doublings = Math.min(deleteAttempts, 30); // one second doubled 30 times is 34 years
+        return Math.max(resendAfterMs, Math.min(RESEND_MS_MAX, resendAfterMs << doublings));
+    }
+}

@@ -1,0 +1,371 @@
+package io.cyxcloud.placement.chunk.core;
+
+import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
+import io.cyxcloud.events.chunk.StreamEvent;
+import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
+import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
+import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
+import io.cyxcloud.events.state.SourcePosition;
+import io.cyxcloud.events.state.StreamPhase;
+import io.cyxcloud.events.state.StreamRow;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.OwnerId;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Folds placements, references and releases into a stream's row, and decides when the stream is
+ * checked and deleted.
+ *
+ * <p>Time is the lowest watermark of all object partitions, so every reference before it has been
+ * folded here. An unreferenced stream whose lease ended before that time is certainly an orphan,
+ * because any later commit of it will be rejected.
+ *
+ * <p>The topics are not ordered relative to each other. Once due work has been processed, every
+ * interleaving produces the same rows. References from one object partition arrive in command
+ * order, and duplicates have no effect.
+ */
+public final class StreamFold {
+    /** The action that is due for a stream. */
+    public enum Due {
+        /** Nothing is due yet. */
+        NOTHING,
+        /** Check that every chunk has its write quorum and that every shard was acknowledged. */
+        CHECK,
+        /**
+         * Scan the chunks and send delete commands for all shards whose deletion is unconfirmed.
+         */
+        DELETE,
+        /** Remove the stream's row. */
+        REMOVE_ROW
+    }
+
+    private StreamFold() {}
+
+    public static StreamRow apply(
+            StreamRow row, StreamEvent.ForStream event, GarbageLimits limits) {
+        List<SourcePosition> sources = new ArrayList<>();
+        for (SourcePosition source : row.sources()) {
+            if (source.partition() != event.partition()) {
+                sources.add(source);
+            } else if (event.offset() < source.offset()) {
+                return row; // already applied
+            }
+        }
+        sources.add(new SourcePosition(event.partition(), event.offset()));
+        sources.sort(Comparator.comparingInt(SourcePosition::partition));
+        return withNextDueTime(
+                switch (event) {
+                    case StreamReferenced referenced ->
+                            new StreamRow(
+                                    with(row.owners(), referenced.owner()),
+                                    sources,
+                                    Math.max(row.chunkCount(), referenced.chunkCount()),
+                                    row.leaseEndMs(),
+                                    row.placed(),
+                                    row.checkMs() > 0 || row.owners().contains(referenced.owner())
+                                            ? row.checkMs()
+                                            : referenced.atMs() + limits.checkAfterMs(),
+                                    row.releasedMs(),
+                                    row.phase(),
+                                    row.nextChunk(),
+                                    row.dueMs(),
+                                    row.nodes(),
+                                    row.deleteRoundCount());
+                    case StreamReleased released -> {
+                        StreamRow after =
+                                new StreamRow(
+                                        without(row.owners(), released.owner()),
+                                        sources,
+                                        row.chunkCount(),
+                                        row.leaseEndMs(),
+                                        row.placed(),
+                                        row.checkMs(),
+                                        Math.max(row.releasedMs(), released.atMs()),
+                                        row.phase(),
+                                        row.nextChunk(),
+                                        row.dueMs(),
+                                        row.nodes(),
+                                        row.deleteRoundCount());
+                        yield released.erased() ? erased(after) : after;
+                    }
+                },
+                limits);
+    }
+
+    /**
+     * Starts deletion immediately, skipping the history window, unless the stream still has an
+     * owner.
+     */
+    private static StreamRow erased(StreamRow row) {
+        return row.phase() == StreamPhase.KEPT && row.owners().isEmpty()
+                ? withDeletionState(row, StreamPhase.RELEASED, 0, 0, row.nodes(), 0)
+                : row;
+    }
+
+    /**
+     * Releases a stream that its writer abandoned. A stream that was committed anyway is not
+     * affected.
+     */
+    public static StreamRow abandoned(StreamRow row) {
+        return row.sources().isEmpty() ? erased(row) : row;
+    }
+
+    /**
+     * Ends the history window of a stream early if every object partition that referred to it has
+     * trimmed its history past the stream's release. A stream with an owner is never affected.
+     *
+     * @param trims the latest trim of each object partition, by partition
+     */
+    public static StreamRow trimmed(StreamRow row, Map<Integer, HistoryTrimmed> trims) {
+        for (SourcePosition source : row.sources()) {
+            HistoryTrimmed trim = trims.get(source.partition());
+            if (trim == null
+                    || source.offset() > trim.offset()
+                    || row.releasedMs() > trim.beforeMs()) {
+                return row;
+            }
+        }
+        return row.sources().isEmpty() ? row : erased(row);
+    }
+
+    /** Applies the placement of one of the stream's chunks. */
+    public static StreamRow placed(StreamRow row, ChunkPlaced placed, GarbageLimits limits) {
+        boolean toBeChecked = row.checkMs() > 0 || row.phase() != StreamPhase.KEPT;
+        if (row.placed() && row.leaseEndMs() >= placed.leaseEndMs() && toBeChecked) {
+            return row;
+        }
+        return withNextDueTime(
+                new StreamRow(
+                        row.owners(),
+                        row.sources(),
+                        row.chunkCount(),
+                        row.placed()
+                                ? Math.max(row.leaseEndMs(), placed.leaseEndMs())
+                                : placed.leaseEndMs(),
+                        true,
+                        toBeChecked ? row.checkMs() : placed.placedMs() + limits.checkAfterMs(),
+                        row.releasedMs(),
+                        row.phase(),
+                        row.nextChunk(),
+                        row.dueMs(),
+                        row.nodes(),
+                        row.deleteRoundCount()),
+                limits);
+    }
+
+    /** Returns the row for a stream that is known only from a shard event. */
+    public static StreamRow unplaced(long atMs, GarbageLimits limits) {
+        return withNextDueTime(
+                new StreamRow(
+                        List.of(),
+                        List.of(),
+                        0,
+                        atMs + limits.unplacedMs(),
+                        false,
+                        0,
+                        0,
+                        StreamPhase.KEPT,
+                        0,
+                        0,
+                        List.of(),
+                        0),
+                limits);
+    }
+
+    /** Returns whether the stream is being deleted or is already deleted, and has no owner. */
+    public static boolean isBeingDeleted(StreamRow row) {
+        return row.phase() != StreamPhase.KEPT && row.owners().isEmpty();
+    }
+
+    /** Returns the action that is due at {@code nowMs}. */
+    public static Due due(StreamRow row, long nowMs, GarbageLimits limits) {
+        if (row.phase() != StreamPhase.KEPT && !isBeingDeleted(row)) {
+            return Due.NOTHING; // referenced again after its release, so keep the remaining shards
+        }
+        return switch (row.phase()) {
+            case RELEASED -> row.dueMs() <= nowMs ? Due.DELETE : Due.NOTHING;
+            case GONE -> row.dueMs() <= nowMs ? Due.REMOVE_ROW : Due.NOTHING;
+            case KEPT -> {
+                long endMs = row.owners().isEmpty() ? keptUntilMs(row, limits) : 0;
+                if (endMs > 0 && endMs <= nowMs) {
+                    yield Due.DELETE;
+                }
+                boolean committed =
+                        !row.sources()
+                                .isEmpty(); // also checked if released, because it is readable
+                                            // during the history window
+                yield committed && row.checkMs() > 0 && row.checkMs() <= nowMs
+                        ? Due.CHECK
+                        : Due.NOTHING;
+            }
+        };
+    }
+
+    /** Returns the row after {@link Due#NOTHING} or {@link Due#CHECK}. */
+    public static StreamRow afterCheck(StreamRow row, long nowMs, GarbageLimits limits) {
+        return withNextDueTime(
+                new StreamRow(
+                        row.owners(),
+                        row.sources(),
+                        row.chunkCount(),
+                        row.leaseEndMs(),
+                        row.placed(),
+                        row.checkMs() <= nowMs ? 0 : row.checkMs(),
+                        row.releasedMs(),
+                        row.phase(),
+                        row.nextChunk(),
+                        row.phase() == StreamPhase.KEPT || isBeingDeleted(row) ? row.dueMs() : 0,
+                        row.nodes(),
+                        row.deleteRoundCount()),
+                limits);
+    }
+
+    /**
+     * Returns the row after {@link Due#CHECK}, and schedules another check if shards may still be
+     * in flight.
+     *
+     * @param recheckMs the time by which the last shard should be acknowledged
+     */
+    public static StreamRow checkedUpTo(
+            StreamRow row, long nowMs, long recheckMs, GarbageLimits limits) {
+        StreamRow afterCheck = afterCheck(row, nowMs, limits);
+        return recheckMs <= nowMs
+                ? afterCheck
+                : withNextDueTime(afterCheck.withCheck(recheckMs), limits);
+    }
+
+    /** Resumes deletion because a shard of a released or deleted stream has appeared. */
+    public static StreamRow lateShardFound(StreamRow row, int chunk, long nowMs) {
+        int next = row.phase() == StreamPhase.RELEASED ? Math.min(row.nextChunk(), chunk) : chunk;
+        return withDeletionState(row, StreamPhase.RELEASED, next, nowMs, row.nodes(), 0);
+    }
+
+    /** Records that these nodes appear in the rows of the stream's chunks. */
+    public static StreamRow heldBy(StreamRow row, Collection<NodeId> nodes) {
+        if (row.nodes().containsAll(nodes)) {
+            return row;
+        }
+        return row.withNodes(
+                Stream.concat(row.nodes().stream(), nodes.stream()).distinct().sorted().toList());
+    }
+
+    /**
+     * Resends pending deletes immediately, because a node that holds shards of the stream has
+     * returned.
+     */
+    public static StreamRow nodeReturned(StreamRow row, long nowMs) {
+        return row.phase() == StreamPhase.RELEASED && isBeingDeleted(row)
+                ? lateShardFound(row, 0, nowMs)
+                : row;
+    }
+
+    /**
+     * Resets the backoff for the remaining chunks to its first step, because a chunk's last shard
+     * was deleted.
+     */
+    public static StreamRow chunkDeleted(StreamRow row, long nowMs, GarbageLimits limits) {
+        long soonMs = nowMs + limits.resendAfterMs();
+        return row.phase() == StreamPhase.RELEASED && isBeingDeleted(row) && row.dueMs() > soonMs
+                ? withDeletionState(
+                        row, StreamPhase.RELEASED, row.nextChunk(), soonMs, row.nodes(), 1)
+                : row;
+    }
+
+    /** Records one step of the deletion scan, which continues at {@code nextChunk}. */
+    public static StreamRow deletionAdvanced(StreamRow row, int nextChunk, long nowMs) {
+        return withDeletionState(
+                row, StreamPhase.RELEASED, nextChunk, nowMs, row.nodes(), row.deleteRoundCount());
+    }
+
+    /**
+     * Ends a deletion pass. Schedules a retry with backoff if shards remain, and otherwise marks
+     * the stream as deleted.
+     */
+    public static StreamRow deletionPassEnded(
+            StreamRow row, boolean shardsRemain, long nowMs, GarbageLimits limits) {
+        return shardsRemain
+                ? withDeletionState(
+                        row,
+                        StreamPhase.RELEASED,
+                        0,
+                        nowMs + limits.resendAfterMs(row.deleteRoundCount()),
+                        row.nodes(),
+                        row.deleteRoundCount() + 1)
+                : withDeletionState(
+                        row,
+                        StreamPhase.GONE,
+                        0,
+                        nowMs + limits.tombstoneRetentionMs(),
+                        List.of(),
+                        0);
+    }
+
+    private static StreamRow withDeletionState(
+            StreamRow row,
+            StreamPhase phase,
+            int nextChunk,
+            long dueMs,
+            List<NodeId> nodes,
+            int deleteAttempts) {
+        return new StreamRow(
+                row.owners(),
+                row.sources(),
+                row.chunkCount(),
+                row.leaseEndMs(),
+                row.placed(),
+                0,
+                row.releasedMs(),
+                phase,
+                nextChunk,
+                Math.max(1, dueMs),
+                nodes,
+                deleteAttempts);
+    }
+
+    /** Returns the time at which a stream without owners may be deleted, or 0 for never. */
+    private static long keptUntilMs(StreamRow row, GarbageLimits limits) {
+        if (!row.sources().isEmpty()) {
+            return row.releasedMs() + limits.horizonMs();
+        }
+        return row.leaseEndMs() == 0 ? 0 : row.leaseEndMs() + 1;
+    }
+
+    /** Returns the row with its next due time set. */
+    private static StreamRow withNextDueTime(StreamRow row, GarbageLimits limits) {
+        if (row.phase() != StreamPhase.KEPT) {
+            return row;
+        }
+        long dueMs;
+        if (!row.owners().isEmpty()) {
+            dueMs = row.checkMs();
+        } else {
+            dueMs = keptUntilMs(row, limits);
+            // The first check is due at the same time whether or not the stream is committed, so a
+            // commit does not change the due-time index.
+            if (row.checkMs() > 0 && dueMs > 0) {
+                dueMs = Math.min(dueMs, row.checkMs());
+            }
+        }
+        return row.withDue(dueMs);
+    }
+
+    private static List<OwnerId> with(List<OwnerId> owners, OwnerId owner) {
+        if (owners.contains(owner)) {
+            return owners;
+        }
+        List<OwnerId> all = new ArrayList<>(owners);
+        all.add(owner);
+        all.sort(Comparator.comparing(OwnerId::value));
+        return all;
+    }
+
+    private static List<OwnerId> without(List<OwnerId> owners, OwnerId owner) {
+        return owners.stream().filter(o -> !o.equals(owner)).toList();
+    }
+}

@@ -1,0 +1,100 @@
+package io.cyxcloud.placement.clock;
+
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.query.MetadataTable;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.placement.clock.core.PartitionClock;
+import io.cyxcloud.placement.topology.ServedPartitions;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Compares each object partition's clock with this process's clock, and appends the commands that
+ * resolve a clock jump without an operator.
+ *
+ * <p>If the last broker timestamp is far from this process's time, it appends a {@code IdleTick}. A
+ * jump is then detected, or found to be over, within seconds even on an idle partition.
+ *
+ * <p>This also applies to a new partition, whose time is 0. A partition accepts any first
+ * timestamp, so it must get one immediately rather than later, when a broker's clock may be wrong.
+ *
+ * <p>If both clocks agree on a short forward jump, it appends a {@code ConfirmTime}, so a cluster
+ * that was stopped overnight needs no operator. The confirmation is in the log, so a replay does
+ * not depend on this class or its configuration. Not thread-safe.
+ */
+public final class ClockMonitor {
+    /** The longest jump that is confirmed automatically, if the history window is twice as long. */
+    static final long AUTOMATIC_JUMP_MS_MAX = Duration.ofDays(1).toMillis();
+
+    /** Twice the longest interval between the idle ticks of a partition. */
+    private static final long IDLE_MS_MAX = Duration.ofMinutes(10).toMillis();
+
+    /** During a jump, the two clocks are considered equal if they are this close. */
+    private static final long SKEW_MS_MAX = Duration.ofMinutes(1).toMillis();
+
+    private static final long REPEAT_AFTER_MS = 5_000;
+
+    private record Sent(long atMs, boolean confirmation) {}
+
+    private final ServedPartitions served;
+    private final CommandLog log;
+    private final long automaticJumpMsMax;
+    private final Map<Integer, Sent> lastSent = new HashMap<>();
+
+    /**
+     * Creates a monitor.
+     *
+     * @param horizonMs the history window; an automatic confirmation expires at most half of it
+     */
+    public ClockMonitor(ServedPartitions served, CommandLog log, long horizonMs) {
+        this.served = served;
+        this.log = log;
+        this.automaticJumpMsMax = Math.min(AUTOMATIC_JUMP_MS_MAX, horizonMs / 2);
+    }
+
+    /**
+     * Checks every served partition once.
+     *
+     * @param nowMs this process's clock, Unix ms
+     */
+    public void step(long nowMs) {
+        for (int partition : served.applied(MetadataTable.OBJECTS).keySet()) {
+            decide(served.object(partition).clock(), nowMs)
+                    .ifPresent(command -> send(partition, command, nowMs));
+        }
+    }
+
+    Optional<ObjectCommand> decide(PartitionClock clock, long nowMs) {
+        long skewMs = Math.abs(clock.brokerMs() - nowMs);
+        long jumpMs = clock.row().offsetMs();
+        if (skewMs > (jumpMs == 0 ? IDLE_MS_MAX : SKEW_MS_MAX)) {
+            return Optional.of(new IdleTick(new CommandId(UUID.randomUUID())));
+        }
+        return jumpMs > 0 && jumpMs <= automaticJumpMsMax
+                ? Optional.of(new ConfirmTime(new CommandId(UUID.randomUUID()), nowMs))
+                : Optional.empty();
+    }
+
+    /** A failed append is not retried here: a later step finds the same condition. */
+    private void send(int partition, ObjectCommand command, long nowMs) {
+        Sent last = lastSent.get(partition);
+        Sent next = new Sent(nowMs, command instanceof ConfirmTime);
+        if (last == null
+                || last.confirmation() != next.confirmation()
+                || Math.abs(nowMs - last.atMs()) >= REPEAT_AFTER_MS) {
+            lastSent.put(partition, next);
+            var _ =
+                    log.append(
+                            Topics.OBJECT_COMMANDS, partition, RecordKeys.ofText("time"), command);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.cyxcloud.placement.clock.core;
+
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectCommand.StartUpload;
+
+/**
+ * Corrects the timestamp in a command whose sender's clock is far behind.
+ *
+ * <p>Lifecycle rules and default retention count from the gateway's timestamp on a version, delete
+ * marker or upload. A gateway whose clock is a year behind would write versions that expire
+ * immediately and whose retention has already ended. A clock that is ahead only keeps data longer,
+ * so it is not corrected.
+ */
+public final class SenderTime {
+    private SenderTime() {}
+
+    /**
+     * Returns the command, with {@code logMs} as its time if its own is more than {@link
+     * PartitionClock#STEP_MS_MAX} earlier.
+     *
+     * @param logMs Unix ms
+     */
+    public static ObjectCommand correct(ObjectCommand command, long logMs) {
+        long oldestMs = logMs - PartitionClock.STEP_MS_MAX;
+        return switch (command) {
+            case CommitObject c when c.version().modifiedMs() < oldestMs ->
+                    new CommitObject(
+                            c.commandId(),
+                            c.bucket(),
+                            c.key(),
+                            c.version().withModifiedMs(logMs),
+                            c.condition(),
+                            c.method(),
+                            c.restoredFromMs());
+            case StartUpload c when c.atMs() < oldestMs ->
+                    new StartUpload(
+                            c.commandId(), c.bucket(), c.key(), c.upload(), c.template(), logMs);
+            case CompleteUpload c when c.atMs() < oldestMs ->
+                    new CompleteUpload(
+                            c.commandId(),
+                            c.bucket(),
+                            c.key(),
+                            c.upload(),
+                            c.version(),
+                            c.parts(),
+                            c.condition(),
+                            logMs,
+                            c.checksum());
+            // Deleting a named version keeps its time: both clocks must agree that a lock has
+            // ended.
+            case DeleteObject c when c.version() == null && c.atMs() < oldestMs ->
+                    new DeleteObject(
+                            c.commandId(),
+                            c.bucket(),
+                            c.key(),
+                            c.condition(),
+                            logMs,
+                            null,
+                            c.bypassGovernance());
+            default -> command;
+        };
+    }
+}

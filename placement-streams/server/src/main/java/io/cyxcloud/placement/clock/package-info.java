@@ -1,0 +1,5 @@
+/** Monitors log time and reports clock jumps. */
+@NullMarked
+package io.cyxcloud.placement.clock;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,23 @@
+package io.cyxcloud.placement.identity.core;
+
+import io.cyxcloud.events.identity.IdentityReply;
+import io.cyxcloud.events.identity.UserRow;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state needed to decide a command about a user or an access key.
+ *
+ * @param previousReply the original reply if the command is a retry, otherwise null
+ * @param user the user that the command addresses, or the owner of the access key that it addresses
+ * @param accessKeyTaken whether the access key to create already exists
+ * @param userCount the number of users; set only for a command that creates a user
+ * @param hasPolicies whether the user has policies or group memberships; set only for a command
+ *     that deletes the user
+ */
+public record IdentityState(
+        @Nullable IdentityReply previousReply,
+        @Nullable UserRow user,
+        boolean accessKeyTaken,
+        int userCount,
+        boolean hasPolicies) {}

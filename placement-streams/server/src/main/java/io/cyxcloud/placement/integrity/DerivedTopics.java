@@ -1,0 +1,48 @@
+package io.cyxcloud.placement.integrity;
+
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.topology.PlacementTopology;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The topics that a reconciliation deletes, because the folds can derive them again. */
+public final class DerivedTopics {
+    /** The command topic of each event topic. Their partitions correspond one to one. */
+    public static final Map<String, Topic<?>> COMMANDS_BY_EVENTS =
+            Map.of(
+                    Topics.BUCKET_EVENTS.name(), Topics.BUCKET_COMMANDS,
+                    Topics.IDENTITY_EVENTS.name(), Topics.IDENTITY_COMMANDS,
+                    Topics.OBJECT_EVENTS.name(), Topics.OBJECT_COMMANDS);
+
+    /**
+     * The membership store is excluded, because it depends on clocks and on topics with short
+     * retention.
+     */
+    private static final List<String> STORES =
+            List.of(
+                    PlacementTopology.BUCKET_STORE,
+                    PlacementTopology.IDENTITY_STORE,
+                    PlacementTopology.OBJECT_STORE,
+                    PlacementTopology.CHUNK_STORE);
+
+    private DerivedTopics() {}
+
+    /** Returns the name that Kafka Streams gives to a store's changelog. */
+    public static String changelog(String applicationId, String store) {
+        return applicationId + "-" + store + "-changelog";
+    }
+
+    /** Returns the names of the event topics, the stream events and the changelogs. */
+    public static List<String> names(String applicationId) {
+        return Stream.of(
+                        COMMANDS_BY_EVENTS.keySet().stream(),
+                        Stream.of(Topics.STREAM_EVENTS.name()),
+                        STORES.stream().map(store -> changelog(applicationId, store)))
+                .flatMap(names -> names)
+                .sorted()
+                .toList();
+    }
+}

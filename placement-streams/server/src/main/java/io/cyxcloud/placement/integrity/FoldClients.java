@@ -1,0 +1,95 @@
+package io.cyxcloud.placement.integrity;
+
+import io.cyxcloud.events.log.StreamsClients;
+import io.cyxcloud.placement.runtime.LogEvidence;
+import io.cyxcloud.placement.runtime.SourceSeek;
+
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
+
+/**
+ * The Kafka clients of the metadata folds. A task can move its consumer, and producers detect
+ * reused offsets in the changelogs and derived topics. Thread-safe.
+ */
+public final class FoldClients extends StreamsClients implements SourceSeek {
+    private static final ThreadLocal<@Nullable Consumer<?, ?>> POLLED = new ThreadLocal<>();
+
+    private final Set<String> derived;
+    private final LogEvidence evidence;
+
+    public FoldClients(String applicationId, LogEvidence evidence) {
+        this.derived = Set.copyOf(DerivedTopics.names(applicationId));
+        this.evidence = evidence;
+    }
+
+    @Override
+    public boolean seek(TopicPartition source, long offset) {
+        Consumer<?, ?> consumer = POLLED.get();
+        if (consumer == null) {
+            throw new IllegalStateException(Thread.currentThread() + " is not a stream thread");
+        }
+        if (offset < 0) {
+            consumer.seekToBeginning(List.of(source));
+        } else {
+            consumer.seek(source, offset);
+        }
+        return true;
+    }
+
+    @Override
+    public Consumer<byte[], byte[]> getConsumer(Map<String, Object> config) {
+        return new KafkaConsumer<>(
+                config, new ByteArrayDeserializer(), new ByteArrayDeserializer()) {
+            @Override
+            public ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
+                POLLED.set(this); // a thread polls before it is assigned its first task
+                return super.poll(timeout);
+            }
+        };
+    }
+
+    @Override
+    public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
+        return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer()) {
+            @Override
+            public Future<RecordMetadata> send(
+                    ProducerRecord<byte[], byte[]> record, Callback callback) {
+                return super.send(record, checked(record, callback));
+            }
+        };
+    }
+
+    /** A record must land above every offset that was acknowledged before it was sent. */
+    private Callback checked(ProducerRecord<byte[], byte[]> record, Callback callback) {
+        if (record.partition() == null || !derived.contains(record.topic())) {
+            return callback;
+        }
+        TopicPartition partition = new TopicPartition(record.topic(), record.partition());
+        long floor = evidence.acknowledged(partition);
+        return (written, failure) -> {
+            if (failure == null && written.hasOffset()) {
+                if (written.offset() <= floor) {
+                    evidence.report("%s reused offset %d".formatted(partition, written.offset()));
+                }
+                evidence.addAcknowledged(partition, written.offset());
+            }
+            callback.onCompletion(written, failure);
+        };
+    }
+}

@@ -1,0 +1,148 @@
+package io.cyxcloud.placement.lifecycle;
+
+import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.query.MetadataTable;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.placement.object.LifecycleScan;
+import io.cyxcloud.placement.object.LifecycleScan.Step;
+import io.cyxcloud.placement.object.ObjectView;
+import io.cyxcloud.placement.runtime.NotServedException;
+import io.cyxcloud.placement.topology.ServedPartitions;
+
+import org.apache.kafka.streams.errors.InvalidStateStoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+
+/**
+ * Periodically scans the locally served object partitions for versions and uploads that lifecycle
+ * rules expire, and appends a command for each. The partition decides each command by its own rules
+ * and log time. A wrong local clock or a former owner therefore causes only commands without
+ * effect. Runs on its own thread, throttled to a fifth of the time.
+ */
+public final class LifecycleSweep implements AutoCloseable {
+    private static final int IDLE_TO_WORK_RATIO = 4;
+
+    /** The timeout for appending a step's commands, and again for applying them. */
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Logger LOG = LoggerFactory.getLogger(LifecycleSweep.class);
+
+    private final ServedPartitions served;
+    private final CommandLog log;
+    private final LongSupplier nowMs;
+    private final Duration interval;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    private LifecycleSweep(
+            ServedPartitions served, CommandLog log, LongSupplier nowMs, Duration interval) {
+        this.served = served;
+        this.log = log;
+        this.nowMs = nowMs;
+        this.interval = interval;
+    }
+
+    /**
+     * Starts the sweep.
+     *
+     * @param interval the delay between the end of one pass over all partitions and the start of
+     *     the next
+     */
+    public static LifecycleSweep start(
+            ServedPartitions served, CommandLog log, LongSupplier nowMs, Duration interval) {
+        LifecycleSweep sweep = new LifecycleSweep(served, log, nowMs, interval);
+        Thread.ofPlatform().name("lifecycle").daemon().start(sweep::run);
+        return sweep;
+    }
+
+    /**
+     * Stops the sweep. A running step ends by itself, at the latest when its partition is closed.
+     */
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+
+    private void run() {
+        try {
+            do {
+                for (int partition : served.applied(MetadataTable.OBJECTS).keySet()) {
+                    if (closed.getCount() > 0) {
+                        sweep(partition);
+                    }
+                }
+            } while (!closed.await(interval.toNanos(), TimeUnit.NANOSECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // not expected; the thread exits
+        }
+    }
+
+    private void sweep(int partition) throws InterruptedException {
+        try {
+            ObjectView view = served.object(partition);
+            LifecycleScan scan = view.lifecycleScan();
+            boolean ended = false;
+            while (!ended) {
+                long beganNs = System.nanoTime();
+                Step step = scan.step(nowMs.getAsLong());
+                expire(view, step.due());
+                ended = step.finished();
+                long idleNs = (System.nanoTime() - beganNs) * IDLE_TO_WORK_RATIO;
+                if (closed.await(idleNs, TimeUnit.NANOSECONDS)) {
+                    return;
+                }
+            }
+        } catch (NotServedException | InvalidStateStoreException e) {
+            LOG.debug("partition {} is served elsewhere", partition);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn(
+                    "lifecycle expiration in partition {} is deferred to the next pass: {}",
+                    partition,
+                    e);
+        } catch (RuntimeException e) { // continue with the other partitions
+            LOG.error("the lifecycle scan of partition {} failed", partition, e);
+        }
+    }
+
+    /**
+     * Appends the commands and waits until they are applied, so that the scan does not find the
+     * same items again.
+     */
+    private void expire(ObjectView view, List<ForKey> due)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        if (due.isEmpty()) {
+            return;
+        }
+        List<CompletableFuture<LogPosition>> appends = new ArrayList<>();
+        for (ForKey command : due) {
+            appends.add(
+                    log.append(
+                            Topics.OBJECT_COMMANDS,
+                            view.open().partition(),
+                            RecordKeys.ofObject(command.bucket(), command.key()),
+                            command));
+        }
+        long last = -1;
+        for (CompletableFuture<LogPosition> append : appends) {
+            last = append.get(STEP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).offset();
+        }
+        CompletableFuture<Void> applied = view.open().whenApplied(last);
+        try {
+            applied.get(STEP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+        } finally {
+            view.open().cancelWait(applied);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.cyxcloud.placement.membership.core;
+
+import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
+import io.cyxcloud.events.value.AdminState;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Tracks the shard counts that chunk partitions report for draining nodes, and determines when a
+ * drain is complete. Owned by the membership task's thread. The state is lost on restart, which is
+ * safe because the partitions recount continuously.
+ *
+ * <p>Writers follow the cluster map with a delay and may still send shards to a node shortly after
+ * its drain began, so counts from that period are ignored. Each partition must also find no shards
+ * in two consecutive scans, the second of which began after the first ended.
+ */
+final class DrainTracker {
+    private static final int EMPTY_SCANS_MIN = 2;
+
+    private final int partitionCount;
+    private final long drainMsMin;
+    private final Map<NodeId, Map<Integer, Integer>> emptyScans = new HashMap<>();
+    private long fromEpoch;
+
+    /**
+     * Creates a tracker with no counts.
+     *
+     * @param partitionCount the number of chunk partitions
+     * @param drainMsMin counts taken sooner than this after the start of a drain are ignored
+     */
+    DrainTracker(int partitionCount, long drainMsMin) {
+        this.partitionCount = partitionCount;
+        this.drainMsMin = drainMsMin;
+    }
+
+    /**
+     * Records one partition's count. {@code node} is the node's entry in the current cluster map.
+     */
+    void record(ReportDrainProgress report, NodeInfo node, long nowMs) {
+        AdminState adminState = node.adminState();
+        // Use the time of counting, so that an early count that is consumed late is still ignored.
+        long countedMs = Math.min(nowMs, report.atMs());
+        if (!node.isDraining()
+                || adminState == null
+                || report.epoch() < Math.max(adminState.epoch(), fromEpoch)
+                || countedMs < adminState.atMs() + drainMsMin) {
+            return;
+        }
+        Map<Integer, Integer> counts =
+                emptyScans.computeIfAbsent(report.node(), _ -> new HashMap<>());
+        if (report.shardCount() == 0) {
+            counts.merge(report.partition(), 1, Integer::sum);
+        } else {
+            counts.remove(report.partition());
+        }
+    }
+
+    /**
+     * Returns whether the node is draining and no partition needs a shard that exists only on it.
+     */
+    boolean isDrained(NodeInfo node) {
+        Map<Integer, Integer> counts = emptyScans.get(node.id());
+        return node.isDraining() && counts != null && isDrained(counts);
+    }
+
+    /**
+     * Discards all counts from before {@code epoch}, because the other copies that they relied on
+     * may be gone or draining.
+     */
+    void reset(long epoch) {
+        emptyScans.clear();
+        fromEpoch = epoch;
+    }
+
+    private boolean isDrained(Map<Integer, Integer> counts) {
+        for (int partition = 0; partition < partitionCount; partition++) {
+            @Nullable Integer scans = counts.get(partition);
+            if (scans == null || scans < EMPTY_SCANS_MIN) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,225 @@
+package io.cyxcloud.placement.object;
+
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.placement.store.StoreKeys;
+
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Stores the formerly current rows of one partition in {@link Rows}. Each row holds the log time at
+ * which it became current, and its key holds the log time at which it was superseded. The task's
+ * thread writes and purges history while it applies commands, so the history is a function of the
+ * log.
+ */
+public final class HistoryTables {
+    /** A command supersedes at most two rows, so purging this many per command keeps up. */
+    public static final int PURGED_PER_COMMAND_MAX = 32;
+
+    /** The purge limit for an idle tick, which is the only command that an idle partition gets. */
+    static final int PURGED_PER_TICK_MAX = 5_000;
+
+    private static final long UNKNOWN = -1;
+
+    private final Rows rows;
+    private long oldestMs = UNKNOWN;
+    private long trimmedMs = UNKNOWN;
+
+    HistoryTables(Rows rows) {
+        this.rows = rows;
+    }
+
+    /**
+     * Archives a row that this command supersedes. A row that was current for zero time is omitted.
+     */
+    void archive(BucketId bucket, String key, ObjectRow row, CommandTimestamp until) {
+        if (row.sinceMs() < until.timeMs()) {
+            Bytes at = StoreKeys.history(bucket, key, until.timeMs(), until.offset());
+            rows.put(VersionTables.OBJECT, at, row);
+            schedulePurge(at, until);
+        }
+    }
+
+    /** Archives the inline ciphertext of a version that this command removes. */
+    void archiveInlineBytes(
+            BucketId bucket,
+            String key,
+            VersionId version,
+            byte[] ciphertext,
+            CommandTimestamp until) {
+        Bytes at = StoreKeys.historyInline(bucket, key, version);
+        rows.putBytes(at, ciphertext);
+        schedulePurge(at, until);
+    }
+
+    /**
+     * Returns the superseded row that was current at {@code timeMs}, without inline bytes, or null.
+     */
+    @Nullable ObjectRow find(BucketId bucket, String key, long timeMs) {
+        ObjectRow[] found = {null};
+        rows.scan(
+                StoreKeys.historyAfter(bucket, key, timeMs),
+                StoreKeys.after(StoreKeys.historyOfKey(bucket, key)),
+                (_, row) -> {
+                    found[0] = VersionTables.OBJECT.decode(row);
+                    return false;
+                });
+        return found[0] == null || found[0].sinceMs() > timeMs ? null : found[0];
+    }
+
+    /**
+     * Returns the version of {@code past}, which was current at {@code timeMs} (Unix ms), as it was
+     * just before it was overwritten or deleted. Reads one row per change of that version.
+     */
+    ObjectRow lastState(BucketId bucket, String key, ObjectRow past, long timeMs) {
+        ObjectRow[] last = {past};
+        rows.scan(
+                StoreKeys.historyAfter(bucket, key, timeMs),
+                StoreKeys.after(StoreKeys.historyOfKey(bucket, key)),
+                (_, bytes) -> {
+                    ObjectRow row = VersionTables.OBJECT.decode(bytes);
+                    boolean sameVersion = row.id().equals(past.id());
+                    if (sameVersion) {
+                        last[0] = row;
+                    }
+                    return sameVersion;
+                });
+        return last[0];
+    }
+
+    byte @Nullable [] bytes(BucketId bucket, String key, VersionId version) {
+        return rows.findBytes(StoreKeys.historyInline(bucket, key, version));
+    }
+
+    /** Returns up to {@code rowsMax} history rows of a key, oldest first, without inline bytes. */
+    List<ObjectRow> rows(BucketId bucket, String key, int rowsMax) {
+        Bytes from = StoreKeys.historyOfKey(bucket, key);
+        List<ObjectRow> found = new ArrayList<>();
+        rows.scan(
+                from,
+                StoreKeys.after(from),
+                (_, row) -> {
+                    found.add(VersionTables.OBJECT.decode(row));
+                    return found.size() < rowsMax;
+                });
+        return found;
+    }
+
+    /**
+     * Erases versions of a key. The erasure time is written first and kept, so that a reader that
+     * finds no row can report why. The rows' purge index entries remain until their regular purge
+     * time.
+     */
+    void erase(BucketId bucket, String key, Set<VersionId> versions, long atMs) {
+        rows.putBytes(
+                StoreKeys.erased(bucket, key),
+                ByteBuffer.allocate(Long.BYTES).putLong(atMs).array());
+        Bytes from = StoreKeys.historyOfKey(bucket, key);
+        List<Bytes> erasedKeys = new ArrayList<>();
+        rows.scan(
+                from,
+                StoreKeys.after(from),
+                (at, row) -> {
+                    if (versions.contains(VersionTables.OBJECT.decode(row).id())) {
+                        erasedKeys.add(at);
+                    }
+                    return true;
+                });
+        erasedKeys.forEach(rows::drop);
+        versions.forEach(version -> rows.drop(StoreKeys.historyInline(bucket, key, version)));
+    }
+
+    /** Returns the log time of the key's latest erasure in Unix ms, or 0 if there was none. */
+    long erasedMs(BucketId bucket, String key) {
+        byte[] atMs = rows.findBytes(StoreKeys.erased(bucket, key));
+        return atMs == null ? 0 : ByteBuffer.wrap(atMs).getLong();
+    }
+
+    /**
+     * Purges up to {@code rowsMax} rows that were superseded before the cutoff, oldest first. The
+     * scan starts at the oldest live row to skip the tombstones of earlier purges. The cutoff is
+     * written before rows are deleted, so a reader that checks it after a read can detect a missed
+     * row.
+     */
+    public void purge(long horizonStartMs, int rowsMax) {
+        long beforeMs = Math.max(horizonStartMs, trimmedBeforeMs());
+        if (oldestMs >= beforeMs) {
+            return;
+        }
+        List<Bytes> due = new ArrayList<>();
+        long[] nextMs = {Long.MAX_VALUE};
+        rows.scan(
+                StoreKeys.purgeEntriesBefore(Math.max(0, oldestMs)),
+                StoreKeys.after(StoreKeys.table('x')),
+                (key, _) -> {
+                    long untilMs = StoreKeys.purgeEntryUntilMs(key);
+                    if (untilMs >= beforeMs || due.size() == rowsMax) {
+                        nextMs[0] = untilMs;
+                        return false;
+                    }
+                    return due.add(key);
+                });
+        // The cutoff never decreases, because a temporarily shorter window has deleted streams
+        // permanently.
+        if (!due.isEmpty() && beforeMs > completeFromMs()) {
+            rows.putBytes(
+                    StoreKeys.purgedBefore(),
+                    ByteBuffer.allocate(Long.BYTES).putLong(beforeMs).array());
+        }
+        for (Bytes key : due) {
+            rows.drop(StoreKeys.purgeEntryTarget(key));
+            rows.drop(key);
+        }
+        oldestMs = nextMs[0];
+    }
+
+    /**
+     * Returns the log time from which the history is complete in Unix ms, or 0 if nothing was ever
+     * purged. It may be later than the configured window implies, because a shorter window may have
+     * deleted streams earlier.
+     */
+    long completeFromMs() {
+        return Math.max(time(StoreKeys.purgedBefore()), time(StoreKeys.trimmedBefore()));
+    }
+
+    /** Makes history before a log time unreadable at once; {@link #purge} drops its rows. */
+    void trim(long beforeMs) {
+        if (beforeMs > trimmedBeforeMs()) {
+            trimmedMs = beforeMs;
+            rows.putBytes(
+                    StoreKeys.trimmedBefore(),
+                    ByteBuffer.allocate(Long.BYTES).putLong(beforeMs).array());
+        }
+    }
+
+    /**
+     * Returns the latest cutoff of any trim in Unix ms, or 0 if there was none. Call it only from
+     * the task's thread.
+     */
+    long trimmedBeforeMs() {
+        if (trimmedMs == UNKNOWN) {
+            trimmedMs = time(StoreKeys.trimmedBefore());
+        }
+        return trimmedMs;
+    }
+
+    private long time(Bytes key) {
+        byte[] ms = rows.findBytes(key);
+        return ms == null ? 0 : ByteBuffer.wrap(ms).getLong();
+    }
+
+    private void schedulePurge(Bytes row, CommandTimestamp until) {
+        rows.mark(StoreKeys.purgeEntry(until.timeMs(), row));
+        if (oldestMs > until.timeMs()) {
+            oldestMs = until.timeMs();
+        }
+    }
+}

@@ -1,0 +1,311 @@
+package io.cyxcloud.placement.object;
+
+import io.cyxcloud.events.bucket.BucketRules;
+import io.cyxcloud.events.bucket.Lifecycle;
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.notification.BucketNotifications;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.AbortUpload;
+import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.CommitPart;
+import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
+import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
+import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
+import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
+import io.cyxcloud.events.object.ObjectCommand.ForBucket;
+import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.ForVersion;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.StartUpload;
+import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
+import io.cyxcloud.events.object.ObjectCommand.UnfenceBucket;
+import io.cyxcloud.events.object.PartReference;
+import io.cyxcloud.events.object.UploadPart;
+import io.cyxcloud.events.query.PartPage;
+import io.cyxcloud.events.query.StoredSize;
+import io.cyxcloud.events.state.FenceRow;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.state.RulesRow;
+import io.cyxcloud.events.state.UploadRow;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.UploadId;
+import io.cyxcloud.placement.lifecycle.core.Expirations;
+import io.cyxcloud.placement.object.core.KeyHistory;
+import io.cyxcloud.placement.object.core.ObjectState;
+import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.placement.store.StoreKeys;
+
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Stores the objects, uploads, parts and bucket fences of one partition in {@link Rows}. */
+public final class ObjectTables {
+    static final AvroCodec<UploadRow> UPLOAD = AvroCodec.strict(UploadRow.class);
+    static final AvroCodec<UploadPart> PART = AvroCodec.strict(UploadPart.class);
+    private static final AvroCodec<FenceRow> FENCE = AvroCodec.strict(FenceRow.class);
+    private static final AvroCodec<RulesRow> RULES = AvroCodec.strict(RulesRow.class);
+    private static final AvroCodec<Lifecycle> LIFECYCLE = AvroCodec.strict(Lifecycle.class);
+    private static final AvroCodec<BucketNotifications> NOTIFICATIONS =
+            AvroCodec.strict(BucketNotifications.class);
+
+    private final Rows rows;
+    private final VersionTables versions;
+    private final StoredSizes sizes;
+
+    public ObjectTables(Rows rows) {
+        this.rows = rows;
+        this.versions = new VersionTables(rows);
+        this.sizes = new StoredSizes(rows);
+    }
+
+    /** Loads the state needed to decide a command. */
+    public ObjectState load(ObjectCommand command) {
+        return switch (command) {
+            case CommitObject commit -> state(commit, null, List.of());
+            case ForVersion forVersion -> state(forVersion, null, List.of());
+            case StartUpload start -> state(start, start.upload(), List.of());
+            case CommitPart part -> state(part, part.upload(), List.of(part.part().number()));
+            case CompleteUpload complete ->
+                    state(
+                            complete,
+                            complete.upload(),
+                            complete.parts().stream().map(PartReference::number).toList());
+            case AbortUpload abort -> state(abort, abort.upload(), List.of());
+            case ExpireUpload expire -> state(expire, expire.upload(), List.of());
+            case FenceBucket seal -> state(seal, isEmpty(seal.bucket()));
+            case UnfenceBucket unseal -> state(unseal, false);
+            case ApplyBucketRules apply -> state(apply, false);
+            case IdleTick _, TrimHistory _, ConfirmTime _ -> ObjectState.EMPTY;
+        };
+    }
+
+    /** Writes the differences between the two states. */
+    public void store(
+            ObjectCommand command, ObjectState before, ObjectState after, CommandTimestamp at) {
+        if (command instanceof ForBucket forBucket
+                && !Objects.equals(before.fence(), after.fence())) {
+            write(FENCE, StoreKeys.fence(forBucket.bucket()), after.fence());
+        }
+        if (command instanceof ForBucket forBucket && !before.rules().equals(after.rules())) {
+            rows.put(RULES, StoreKeys.rules(forBucket.bucket()), new RulesRow(after.rules()));
+        }
+        if (command instanceof ForBucket forBucket
+                && !before.lifecycle().equals(after.lifecycle())) {
+            write(
+                    LIFECYCLE,
+                    StoreKeys.lifecycle(forBucket.bucket()),
+                    after.lifecycle().equals(Lifecycle.NONE) ? null : after.lifecycle());
+        }
+        if (command instanceof ForBucket forBucket
+                && !before.notifications().equals(after.notifications())) {
+            write(
+                    NOTIFICATIONS,
+                    StoreKeys.notifications(forBucket.bucket()),
+                    after.notifications().equals(BucketNotifications.NONE)
+                            ? null
+                            : after.notifications());
+        }
+        if (!(command instanceof ForKey forKey)) {
+            return;
+        }
+        sizes.add(forKey.bucket(), sizeDelta(command, before, after));
+        versions.store(forKey, before, after, at);
+        Optional<UploadId> upload =
+                Optional.ofNullable(before.upload())
+                        .or(() -> Optional.ofNullable(after.upload()))
+                        .map(UploadRow::upload);
+        upload.ifPresent(id -> storeUpload(forKey, id, before, after));
+    }
+
+    private StoredSize sizeDelta(ObjectCommand command, ObjectState before, ObjectState after) {
+        boolean endsUpload = before.upload() != null && after.upload() == null;
+        return StoredSizes.ofVersions(after.versions())
+                .minus(StoredSizes.ofVersions(before.versions()))
+                .plus(StoredSizes.ofParts(endsUpload ? List.of() : after.parts().values()))
+                .minus(
+                        StoredSizes.ofParts(
+                                endsUpload ? allParts(command) : before.parts().values()));
+    }
+
+    /** Returns the bucket's stored size in this partition. */
+    StoredSize size(BucketId bucket) {
+        return sizes.of(bucket);
+    }
+
+    /** Returns all parts of the upload that the command completes or aborts. */
+    List<UploadPart> allParts(ObjectCommand command) {
+        return switch (command) {
+            case CompleteUpload complete -> parts(complete, complete.upload());
+            case AbortUpload abort -> parts(abort, abort.upload());
+            case ExpireUpload expire -> parts(expire, expire.upload());
+            case CommitObject _,
+                    ForVersion _,
+                    StartUpload _,
+                    CommitPart _,
+                    FenceBucket _,
+                    UnfenceBucket _,
+                    ApplyBucketRules _,
+                    IdleTick _,
+                    ConfirmTime _,
+                    TrimHistory _ ->
+                    List.of();
+        };
+    }
+
+    private List<UploadPart> parts(ForKey command, UploadId upload) {
+        List<UploadPart> parts = new ArrayList<>(); // at most 10,000
+        BucketId bucket = command.bucket();
+        rows.scan(
+                StoreKeys.part(bucket, command.key(), upload, 0),
+                StoreKeys.after(
+                        StoreKeys.part(bucket, command.key(), upload, UploadPart.NUMBER_MAX)),
+                (_, row) -> parts.add(PART.decode(row)));
+        return parts;
+    }
+
+    public VersionTables versions() {
+        return versions;
+    }
+
+    BucketRules rules(BucketId bucket) {
+        RulesRow row = rows.findCached(RULES, StoreKeys.rules(bucket));
+        return row == null ? BucketRules.NONE : row.rules();
+    }
+
+    Lifecycle lifecycle(BucketId bucket) {
+        Lifecycle lifecycle = rows.findCached(LIFECYCLE, StoreKeys.lifecycle(bucket));
+        return lifecycle == null ? Lifecycle.NONE : lifecycle;
+    }
+
+    private BucketNotifications notifications(BucketId bucket) {
+        BucketNotifications row = rows.findCached(NOTIFICATIONS, StoreKeys.notifications(bucket));
+        return row == null ? BucketNotifications.NONE : row;
+    }
+
+    @Nullable UploadRow upload(BucketId bucket, String key, UploadId upload) {
+        return rows.find(UPLOAD, StoreKeys.upload(bucket, key, upload));
+    }
+
+    @Nullable FenceRow fence(BucketId bucket) {
+        return rows.findCached(FENCE, StoreKeys.fence(bucket));
+    }
+
+    @Nullable PartPage parts(
+            BucketId bucket, String key, UploadId upload, int afterPart, int partsMax) {
+        UploadRow row = upload(bucket, key, upload);
+        if (row == null) {
+            return null;
+        }
+        List<UploadPart> parts = new ArrayList<>();
+        boolean[] more = {false};
+        rows.scan(
+                StoreKeys.part(bucket, key, upload, afterPart + 1),
+                StoreKeys.after(StoreKeys.part(bucket, key, upload, UploadPart.NUMBER_MAX)),
+                (_, value) -> {
+                    more[0] = parts.size() == partsMax;
+                    if (!more[0]) {
+                        parts.add(PART.decode(value));
+                    }
+                    return !more[0];
+                });
+        return new PartPage(
+                row, parts, more[0], Expirations.ofUpload(lifecycle(bucket), key, row.startedMs()));
+    }
+
+    private ObjectState state(ForKey command, @Nullable UploadId upload, List<Integer> numbers) {
+        BucketId bucket = command.bucket();
+        UploadRow uploadRow = upload == null ? null : upload(bucket, command.key(), upload);
+        SortedMap<Integer, UploadPart> parts = new TreeMap<>();
+        if (upload != null && uploadRow != null) {
+            for (int number : numbers) {
+                UploadPart part =
+                        rows.find(PART, StoreKeys.part(bucket, command.key(), upload, number));
+                if (part != null) {
+                    parts.put(number, part);
+                }
+            }
+        }
+        BucketRules rules = rules(bucket);
+        ObjectRow row = versions.current(bucket, command.key());
+        return new ObjectState(
+                row,
+                rules.isVersioned()
+                        ? versions.noncurrentFor(command, row)
+                        : ObjectState.newestFirst(List.of()),
+                uploadRow,
+                parts,
+                fence(bucket),
+                rules,
+                lifecycle(bucket),
+                notifications(bucket),
+                versions.historyFor(command),
+                false);
+    }
+
+    /** Loads the state for a command that addresses the entire bucket. */
+    private ObjectState state(ForBucket command, boolean empty) {
+        return new ObjectState(
+                null,
+                ObjectState.newestFirst(List.of()),
+                null,
+                new TreeMap<>(),
+                fence(command.bucket()),
+                rules(command.bucket()),
+                lifecycle(command.bucket()),
+                notifications(command.bucket()),
+                KeyHistory.UNKNOWN,
+                empty);
+    }
+
+    private boolean isEmpty(BucketId bucket) {
+        return rows.isEmpty(StoreKeys.ofBucket('o', bucket))
+                && rows.isEmpty(StoreKeys.ofBucket('v', bucket))
+                && rows.isEmpty(StoreKeys.ofBucket('u', bucket));
+    }
+
+    private void storeUpload(
+            ForKey command, UploadId upload, ObjectState before, ObjectState after) {
+        BucketId bucket = command.bucket();
+        if (!Objects.equals(before.upload(), after.upload())) {
+            write(UPLOAD, StoreKeys.upload(bucket, command.key(), upload), after.upload());
+        }
+        if (after.upload() == null) {
+            dropParts(bucket, command.key(), upload);
+            return;
+        }
+        for (Map.Entry<Integer, UploadPart> part : after.parts().entrySet()) {
+            if (!part.getValue().equals(before.parts().get(part.getKey()))) {
+                rows.put(
+                        PART,
+                        StoreKeys.part(bucket, command.key(), upload, part.getKey()),
+                        part.getValue());
+            }
+        }
+    }
+
+    private void dropParts(BucketId bucket, String key, UploadId upload) {
+        List<Bytes> keys = new ArrayList<>(); // at most 10,000
+        rows.scan(
+                StoreKeys.part(bucket, key, upload, 0),
+                StoreKeys.after(StoreKeys.part(bucket, key, upload, UploadPart.NUMBER_MAX)),
+                (row, _) -> keys.add(row));
+        keys.forEach(rows::drop);
+    }
+
+    private <T> void write(AvroCodec<T> codec, Bytes key, @Nullable T row) {
+        if (row == null) {
+            rows.drop(key);
+        } else {
+            rows.put(codec, key, row);
+        }
+    }
+}

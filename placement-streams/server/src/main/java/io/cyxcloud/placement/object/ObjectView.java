@@ -1,0 +1,197 @@
+package io.cyxcloud.placement.object;
+
+import io.cyxcloud.events.bucket.BucketRules;
+import io.cyxcloud.events.bucket.Lifecycle;
+import io.cyxcloud.events.query.Expiry;
+import io.cyxcloud.events.query.ListQuery;
+import io.cyxcloud.events.query.ListedObject;
+import io.cyxcloud.events.query.ListedUpload;
+import io.cyxcloud.events.query.ListedVersion;
+import io.cyxcloud.events.query.MetadataTable;
+import io.cyxcloud.events.query.ObjectCount;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.PartPage;
+import io.cyxcloud.events.query.StoredSize;
+import io.cyxcloud.events.query.UploadsQuery;
+import io.cyxcloud.events.query.VersionsQuery;
+import io.cyxcloud.events.state.FenceRow;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.state.VersionRow;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.UploadId;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.clock.core.PartitionClock;
+import io.cyxcloud.placement.lifecycle.core.Expirations;
+import io.cyxcloud.placement.listing.core.Listing;
+import io.cyxcloud.placement.runtime.CachedRowCounter;
+import io.cyxcloud.placement.runtime.OpenPartition;
+import io.cyxcloud.placement.runtime.PartitionDigester;
+import io.cyxcloud.placement.runtime.PartitionHistory;
+import io.cyxcloud.placement.store.DigestFilter;
+import io.cyxcloud.placement.store.Rows;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Read access to an object partition. Thread-safe. Reads throw {@link
+ * io.cyxcloud.placement.runtime.NotServedException} once the partition is closed.
+ */
+public final class ObjectView {
+    private final OpenPartition<ObjectReply> open;
+    private final Rows rows;
+    private final long horizonMs;
+    private final ObjectTables tables;
+    private final ObjectScan scan;
+    private final PartitionDigester digests;
+    private final CachedRowCounter<List<ObjectCount>> counts;
+
+    public ObjectView(OpenPartition<ObjectReply> open, Rows rows, long horizonMs, int rowsAsOfMax) {
+        this.open = open;
+        this.rows = rows;
+        this.horizonMs = horizonMs;
+        this.tables = new ObjectTables(rows);
+        this.scan = new ObjectScan(rows, rowsAsOfMax);
+        this.digests =
+                new PartitionDigester(
+                        MetadataTable.OBJECTS,
+                        open,
+                        rows,
+                        List.of(Topics.OBJECT_COMMANDS.name()),
+                        DigestFilter.ALL);
+        this.counts = new CachedRowCounter<>(open, rows, 'o', ObjectRowCounter::new);
+    }
+
+    public OpenPartition<ObjectReply> open() {
+        return open;
+    }
+
+    public PartitionDigester digests() {
+        return digests;
+    }
+
+    /** Returns the counter of this partition's objects. */
+    public CachedRowCounter<List<ObjectCount>> counts() {
+        return counts;
+    }
+
+    /**
+     * Returns the deletion that fenced the bucket in this partition, or null. Call it before
+     * reading rows: if the bucket is not fenced, those rows belong to a bucket that existed when
+     * the query arrived.
+     */
+    public @Nullable DeletionId fencedBy(BucketId bucket) {
+        FenceRow fence = open.read(() -> tables.fence(bucket));
+        return fence == null ? null : fence.deletion();
+    }
+
+    /**
+     * Returns the named version, or the current one if {@code version} is null, including inline
+     * bytes.
+     */
+    public @Nullable VersionRow version(
+            BucketId bucket, String key, @Nullable VersionName version) {
+        return open.readAtomically(() -> tables.versions().find(bucket, key, version));
+    }
+
+    /** Returns the current version without inline bytes. */
+    public @Nullable VersionRow newest(BucketId bucket, String key) {
+        return open.readAtomically(() -> tables.versions().newest(bucket, key));
+    }
+
+    /** Returns the partition's clock after its last command. */
+    public PartitionClock clock() {
+        return open.readAtomically(() -> ClockTable.read(rows));
+    }
+
+    /** Returns the configured history window in ms. */
+    public long horizonMs() {
+        return horizonMs;
+    }
+
+    /** Returns the range of log time for which this partition can serve as-of reads. */
+    public PartitionHistory history() {
+        return open.read(() -> {
+            long shiftMs = ClockTable.read(rows).row().shiftMs();
+            long logMs = rows.timeMs(0);
+            long completeFromMs = tables.versions().history().completeFromMs();
+            long fromMs = logMs - horizonMs; // Negative if the partition was never written to.
+            return new PartitionHistory(
+                    logMs - shiftMs,
+                    (completeFromMs == 0 ? fromMs : Math.max(fromMs, completeFromMs)) - shiftMs);
+        });
+    }
+
+    /** Returns the object that was current at a log time in Unix ms, including inline bytes. */
+    public @Nullable ObjectRow objectAsOf(BucketId bucket, String key, long timeMs) {
+        return open.readAtomically(() ->
+                tables.versions().findAsOf(bucket, key, ClockTable.read(rows).historyMs(timeMs)));
+    }
+
+    /**
+     * Returns the tag sets that a read of {@code past} as of {@code timeMs} (Unix ms) must satisfy
+     * besides its own: the latest tags of that version, and those of the key's current object.
+     */
+    public List<Map<String, String>> latestTags(
+            BucketId bucket, String key, ObjectRow past, long timeMs) {
+        return open.readAtomically(() ->
+                tables.versions()
+                        .latestTags(bucket, key, past, ClockTable.read(rows).historyMs(timeMs)));
+    }
+
+    /** Returns the log time of the key's latest erasure in Unix ms, or 0 if there was none. */
+    public long erasedMs(BucketId bucket, String key) {
+        return open.read(() -> tables.versions().history().erasedMs(bucket, key));
+    }
+
+    /**
+     * Returns a listing as of a log time in Unix ms. The page may be truncated before it is full.
+     */
+    public Listing<ListedObject> objectsAsOf(ListQuery query, long timeMs) {
+        long historyMs = clock().historyMs(timeMs);
+        return open.read(() -> scan.objectsAsOf(query, historyMs));
+    }
+
+    /** Returns the total stored size of the given buckets in this partition. */
+    public StoredSize size(List<BucketId> buckets) {
+        return buckets.stream()
+                .map(bucket -> open.read(() -> tables.size(bucket)))
+                .reduce(StoredSize.NONE, StoredSize::plus);
+    }
+
+    public BucketRules rules(BucketId bucket) {
+        return open.read(() -> tables.rules(bucket));
+    }
+
+    /** Starts a scan for items that lifecycle rules may expire. */
+    public LifecycleScan lifecycleScan() {
+        return new LifecycleScan(open, rows);
+    }
+
+    /** Returns when a lifecycle rule expires the current version, or null if none does. */
+    public @Nullable Expiry expiry(BucketId bucket, String key, ObjectRow current) {
+        Lifecycle lifecycle = open.read(() -> tables.lifecycle(bucket));
+        return Expirations.of(lifecycle, key, current.version());
+    }
+
+    public @Nullable PartPage parts(
+            BucketId bucket, String key, UploadId upload, int afterPart, int partsMax) {
+        return open.read(() -> tables.parts(bucket, key, upload, afterPart, partsMax));
+    }
+
+    public Listing<ListedObject> objects(ListQuery query) {
+        return open.read(() -> scan.objects(query));
+    }
+
+    public Listing<ListedVersion> versions(VersionsQuery query) {
+        return open.readAtomically(() -> scan.versions(query));
+    }
+
+    public Listing<ListedUpload> uploads(UploadsQuery query) {
+        return open.read(() -> scan.uploads(query));
+    }
+}

@@ -1,0 +1,45 @@
+package io.cyxcloud.placement.object;
+
+import io.cyxcloud.events.chunk.StreamEvent;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.placement.chunk.core.ReferenceChecksum;
+import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.placement.store.StoreKeys;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The checksums of the references and releases that an object partition's commands imply, one for
+ * each chunk partition; see {@link ReferenceChecksum}. Confined to the task's thread.
+ */
+final class SentReferences {
+    private final Rows rows;
+    private final long[] sums;
+
+    SentReferences(Rows rows, int chunkPartitionCount) {
+        this.rows = rows;
+        this.sums = new long[chunkPartitionCount];
+        for (int partition = 0; partition < sums.length; partition++) {
+            byte[] row = rows.findBytes(StoreKeys.referenceChecksum(partition));
+            sums[partition] = row == null ? 0 : ByteBuffer.wrap(row).getLong();
+        }
+    }
+
+    long checksum(int chunkPartition) {
+        return sums[chunkPartition];
+    }
+
+    /** Adds the events of one command; call it with the command's other writes. */
+    void add(List<StreamEvent> events) {
+        for (StreamEvent event : events) {
+            if (event instanceof StreamEvent.ForStream ofStream) {
+                int to = RecordKeys.partition(RecordKeys.ofStream(ofStream.stream()), sums.length);
+                sums[to] += ReferenceChecksum.hash(ofStream);
+                rows.putBytes(
+                        StoreKeys.referenceChecksum(to),
+                        ByteBuffer.allocate(Long.BYTES).putLong(sums[to]).array());
+            }
+        }
+    }
+}

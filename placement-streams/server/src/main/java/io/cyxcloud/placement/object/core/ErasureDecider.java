@@ -1,0 +1,153 @@
+package io.cyxcloud.placement.object.core;
+
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
+import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.events.value.VersionName.NullVersion;
+import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.runtime.core.Decision;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides erasures. An erasure destroys a data key. Only a point-in-time restore gives two versions
+ * the same data key, and both then belong to the same object key, so the state contains every
+ * version that uses it. Historical versions that share the data key are erased with the named
+ * version. If a live version shares it, the command must cover that version too.
+ */
+public final class ErasureDecider {
+    /**
+     * The maximum number of versions, and of history rows, that one command examines and may
+     * change.
+     */
+    public static final int ROWS_MAX = 10_000;
+
+    private ErasureDecider() {}
+
+    static Decision<ObjectEvent, ObjectReply> erase(
+            ObjectState state, EraseObject erase, long logMs) {
+        if (state.versions().size() > ROWS_MAX || state.history().rows().size() > ROWS_MAX) {
+            return rejected(
+                    Rejection.INVALID_ARGUMENT,
+                    "the key has more than %,d live or historical versions: delete some live versions, or"
+                                    .formatted(ROWS_MAX)
+                            + " wait until the oldest have left the history window");
+        }
+        List<ObjectRow> live = liveObjects(state);
+        List<ObjectRow> all = new ArrayList<>(live);
+        all.addAll(state.history().rows());
+        Set<VersionId> named = ids(all.stream().filter(row -> isNamed(row, erase.version())));
+        if (named.isEmpty()) {
+            return erase.version() == null
+                    ? rejected(Rejection.NO_SUCH_KEY, "the key has no live or historical versions")
+                    : rejected(Rejection.NO_SUCH_VERSION, erase.version().text());
+        }
+        Set<WrappedKey> droppedKeys =
+                all.stream()
+                        .filter(row -> named.contains(row.id()))
+                        .flatMap(ErasureDecider::dataKeys)
+                        .collect(Collectors.toSet());
+        Set<VersionId> erased =
+                ids(
+                        all.stream()
+                                .filter(row ->
+                                        named.contains(row.id()) || usesAnyKey(row, droppedKeys)));
+        List<ObjectRow> toDelete = live.stream().filter(row -> erased.contains(row.id())).toList();
+        return toDelete.stream()
+                .flatMap(row -> checkErasable(row, named, erase, logMs).stream())
+                .findFirst()
+                .map(Decision::<ObjectEvent, ObjectReply>reply)
+                .orElseGet(() -> erased(erase, toDelete, erased, logMs));
+    }
+
+    private static Decision<ObjectEvent, ObjectReply> erased(
+            EraseObject erase, List<ObjectRow> toDelete, Set<VersionId> erased, long logMs) {
+        List<ObjectEvent> events = new ArrayList<>();
+        for (ObjectRow row : toDelete) {
+            events.add(
+                    new ObjectDeleted(
+                            erase.bucket(), erase.key(), row.id(), logMs, row.sequence()));
+        }
+        events.add(
+                new ObjectErased(
+                        erase.bucket(),
+                        erase.key(),
+                        List.copyOf(erased),
+                        erase.requestedBy(),
+                        logMs));
+        return new Decision<>(events, new ObjectAccepted(erase.version(), false));
+    }
+
+    /** Returns the rejection if a live version must not be erased. */
+    private static Optional<ObjectReply> checkErasable(
+            ObjectRow row, Set<VersionId> named, EraseObject erase, long logMs) {
+        String version = new ExactVersion(row.sequence(), row.id()).text();
+        if (!named.contains(row.id())) {
+            return Optional.of(
+                    new ObjectRejected(
+                            Rejection.INVALID_ARGUMENT,
+                            "version %s shares the same data because of a point-in-time restore: erase all versions of the key, or"
+                                            .formatted(version)
+                                    + " delete that version first"));
+        }
+        return WritePreconditions.checkObjectLock(row, logMs, erase.bypassGovernance())
+                .map(rejection ->
+                        new ObjectRejected(
+                                rejection.reason(), rejection.detail() + ": " + version));
+    }
+
+    private static List<ObjectRow> liveObjects(ObjectState state) {
+        return state.versions().stream()
+                .filter(ObjectRow.class::isInstance)
+                .map(ObjectRow.class::cast)
+                .toList();
+    }
+
+    private static boolean isNamed(ObjectRow row, @Nullable VersionName name) {
+        return switch (name) {
+            case null -> true;
+            case NullVersion _ -> row.nullVersion();
+            case ExactVersion(long sequence, VersionId id) ->
+                    row.sequence() == sequence && row.id().equals(id);
+        };
+    }
+
+    private static Set<VersionId> ids(Stream<ObjectRow> rows) {
+        return rows.map(ObjectRow::id).collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    private static boolean usesAnyKey(ObjectRow row, Set<WrappedKey> keys) {
+        return dataKeys(row).anyMatch(keys::contains);
+    }
+
+    private static Stream<WrappedKey> dataKeys(ObjectRow row) {
+        return switch (row.version().body()) {
+            case Inline inline -> Stream.of(inline.key());
+            case Streamed streamed -> streamed.streams().stream().map(StreamManifest::key);
+        };
+    }
+
+    private static Decision<ObjectEvent, ObjectReply> rejected(Rejection rejection, String detail) {
+        return Decision.reply(new ObjectRejected(rejection, detail));
+    }
+}

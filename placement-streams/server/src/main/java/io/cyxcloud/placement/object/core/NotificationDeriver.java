@@ -1,0 +1,174 @@
+package io.cyxcloud.placement.object.core;
+
+import io.cyxcloud.events.notification.EventType;
+import io.cyxcloud.events.notification.NotificationRule;
+import io.cyxcloud.events.notification.ObjectNotification;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
+import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
+import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
+import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
+import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
+import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
+import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
+import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
+import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
+import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
+import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
+import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.state.VersionRow;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.events.value.VersionName.NullVersion;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Derives S3 event notifications for a bucket's targets from object events. */
+public final class NotificationDeriver {
+    /**
+     * The events of one command share its offset, so each offset reserves a range of sequencers.
+     */
+    private static final int SEQUENCERS_PER_OFFSET = 256;
+
+    /** A change to one version. {@code written} is set only if an object was written. */
+    private record VersionChange(
+            EventType type, VersionName version, @Nullable ObjectVersion written) {}
+
+    private NotificationDeriver() {}
+
+    /**
+     * Returns the notifications for the events of one command, in event order.
+     *
+     * @param before the state on which the command was decided
+     * @param offset the command's offset in its partition
+     * @param timeMs the partition's log time, Unix ms
+     */
+    public static List<ObjectNotification> derive(
+            ObjectState before,
+            ForKey command,
+            List<ObjectEvent> events,
+            long offset,
+            long timeMs) {
+        List<ObjectNotification> notifications = new ArrayList<>();
+        for (int i = 0; i < events.size() && !before.notifications().rules().isEmpty(); i++) {
+            VersionChange change = changeOf(before, command, events.get(i));
+            if (change == null) {
+                continue;
+            }
+            for (NotificationRule rule : before.notifications().rules()) {
+                if (rule.covers(change.type(), command.key())) {
+                    long sequencer = offset * SEQUENCERS_PER_OFFSET + i;
+                    notifications.add(
+                            notification(before, rule, command.key(), change, sequencer, timeMs));
+                }
+            }
+        }
+        return notifications;
+    }
+
+    private static ObjectNotification notification(
+            ObjectState state,
+            NotificationRule rule,
+            String key,
+            VersionChange change,
+            long sequencer,
+            long timeMs) {
+        ObjectVersion written = change.written();
+        VersionName version = state.rules().isVersioned() ? change.version() : null;
+        return new ObjectNotification(
+                rule.target(),
+                rule.id(),
+                change.type(),
+                state.notifications().bucket(),
+                state.notifications().owner(),
+                key,
+                version == null ? null : version.text(),
+                written == null ? null : written.sizeBytes(),
+                written == null ? null : written.etag(),
+                sequencer,
+                timeMs);
+    }
+
+    private static @Nullable VersionChange changeOf(
+            ObjectState before, ForKey command, ObjectEvent event) {
+        boolean expired = command instanceof ExpireVersion;
+        return switch (event) {
+            case ObjectCommitted e ->
+                    new VersionChange(
+                            created(command),
+                            name(e.nullVersion(), e.sequence(), e.version().id()),
+                            e.version());
+            case DeleteMarkerCreated e ->
+                    new VersionChange(
+                            expired
+                                    ? EventType.LIFECYCLE_EXPIRATION_MARKER
+                                    : EventType.OBJECT_REMOVED_MARKER,
+                            name(e.nullVersion(), e.sequence(), e.version()),
+                            null);
+            case ObjectDeleted e ->
+                    new VersionChange(
+                            expired
+                                    ? EventType.LIFECYCLE_EXPIRATION_DELETE
+                                    : EventType.OBJECT_REMOVED_DELETE,
+                            name(before, e.sequence(), e.version()),
+                            null);
+            case ObjectTagged e ->
+                    new VersionChange(
+                            e.tags().isEmpty()
+                                    ? EventType.OBJECT_TAGGING_DELETE
+                                    : EventType.OBJECT_TAGGING_PUT,
+                            name(before, e.sequence(), e.version()),
+                            null);
+            case ObjectAclSet e ->
+                    new VersionChange(
+                            EventType.OBJECT_ACL_PUT,
+                            name(before, e.sequence(), e.version()),
+                            null);
+            case ObjectErased
+                            _, // Live versions that are erased have their own ObjectDeleted events.
+                    ObjectRetentionSet _,
+                    ObjectLegalHoldSet _,
+                    UploadStarted _,
+                    PartCommitted _,
+                    UploadCompleted _,
+                    UploadAborted _,
+                    BucketFenced _,
+                    BucketUnfenced _,
+                    BucketRulesApplied _ ->
+                    null;
+        };
+    }
+
+    private static EventType created(ForKey command) {
+        if (!(command instanceof CommitObject commit)) {
+            return EventType.OBJECT_CREATED_UPLOAD;
+        }
+        return switch (commit.method()) {
+            case PUT -> EventType.OBJECT_CREATED_PUT;
+            case POST -> EventType.OBJECT_CREATED_POST;
+            case COPY -> EventType.OBJECT_CREATED_COPY;
+        };
+    }
+
+    private static VersionName name(boolean nullVersion, long sequence, VersionId id) {
+        return nullVersion ? new NullVersion() : new ExactVersion(sequence, id);
+    }
+
+    /** Returns the name of a version that existed before the command. */
+    private static VersionName name(ObjectState before, long sequence, VersionId id) {
+        VersionName exact = new ExactVersion(sequence, id);
+        VersionRow version = before.find(exact);
+        return version == null ? exact : version.name();
+    }
+}

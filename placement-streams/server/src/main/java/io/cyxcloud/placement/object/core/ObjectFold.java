@@ -1,0 +1,196 @@
+package io.cyxcloud.placement.object.core;
+
+import io.cyxcloud.events.bucket.Lifecycle;
+import io.cyxcloud.events.notification.BucketNotifications;
+import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
+import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
+import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
+import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
+import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
+import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
+import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
+import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
+import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
+import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
+import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.UploadPart;
+import io.cyxcloud.events.state.FenceRow;
+import io.cyxcloud.events.state.MarkerRow;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.state.UploadRow;
+import io.cyxcloud.events.state.VersionRow;
+import io.cyxcloud.events.value.VersionId;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * Folds object events into rows. Completing or aborting an upload removes all of its parts,
+ * including those not loaded into the given state. A row that is in the state before an event but
+ * not after it is permanently deleted.
+ */
+public final class ObjectFold {
+    private ObjectFold() {}
+
+    public static ObjectState apply(ObjectState state, ObjectEvent event) {
+        return switch (event) {
+            case ObjectCommitted committed -> committed(state, committed);
+            case DeleteMarkerCreated created -> markerCreated(state, created);
+            case ObjectDeleted deleted ->
+                    removeVersion(state, deleted.version(), deleted.sequence());
+            case ObjectErased erased ->
+                    state.withHistory(
+                            state.history().without(Set.copyOf(erased.versions()), erased.atMs()));
+            case ObjectTagged tagged ->
+                    updateVersion(
+                            state,
+                            tagged.version(),
+                            tagged.sequence(),
+                            version -> version.withTags(tagged.tags()));
+            case ObjectRetentionSet retained ->
+                    updateVersion(
+                            state,
+                            retained.version(),
+                            retained.sequence(),
+                            version -> version.withRetention(retained.retention()));
+            case ObjectLegalHoldSet held ->
+                    updateVersion(
+                            state,
+                            held.version(),
+                            held.sequence(),
+                            version -> version.withLegalHold(held.legalHold()));
+            case ObjectAclSet set ->
+                    updateVersion(
+                            state,
+                            set.version(),
+                            set.sequence(),
+                            version -> version.withAcl(set.acl()));
+            case UploadStarted started ->
+                    state.withUpload(
+                            new UploadRow(
+                                    started.upload(),
+                                    started.template(),
+                                    started.atMs(),
+                                    started.commandId()),
+                            state.parts());
+            case PartCommitted committed -> {
+                if (state.upload() == null) {
+                    throw new IllegalStateException("part committed for an unknown upload");
+                }
+                SortedMap<Integer, UploadPart> parts = new TreeMap<>(state.parts());
+                parts.put(committed.part().number(), committed.part());
+                yield state.withUpload(state.upload(), parts);
+            }
+            case UploadCompleted _, UploadAborted _ -> state.withUpload(null, new TreeMap<>());
+            case BucketFenced sealed -> state.withFence(new FenceRow(sealed.deletion()));
+            case BucketUnfenced _ -> state.withFence(null);
+            case BucketRulesApplied applied ->
+                    state.withRules(
+                            applied.rules(),
+                            applied.lifecycle() == null ? Lifecycle.NONE : applied.lifecycle(),
+                            applied.notifications() == null
+                                    ? BucketNotifications.NONE
+                                    : applied.notifications());
+        };
+    }
+
+    public static ObjectState apply(ObjectState state, Iterable<? extends ObjectEvent> events) {
+        ObjectState after = state;
+        for (ObjectEvent event : events) {
+            after = apply(after, event);
+        }
+        return after;
+    }
+
+    private static ObjectState committed(ObjectState state, ObjectCommitted event) {
+        return state.withVersions(
+                new ObjectRow(
+                        event.version(),
+                        event.commandId(),
+                        event.fromUpload(),
+                        event.sequence(),
+                        event.nullVersion()),
+                survivingVersions(state, event.sequence(), event.nullVersion()));
+    }
+
+    private static ObjectState markerCreated(ObjectState state, DeleteMarkerCreated event) {
+        SortedMap<Long, VersionRow> older =
+                survivingVersions(state, event.sequence(), event.nullVersion());
+        older.put(
+                event.sequence(),
+                new MarkerRow(
+                        event.version(),
+                        event.sequence(),
+                        event.nullVersion(),
+                        event.atMs(),
+                        event.commandId()));
+        return state.withVersions(null, older);
+    }
+
+    /** Returns the versions that remain as noncurrent versions after a new version is written. */
+    private static SortedMap<Long, VersionRow> survivingVersions(
+            ObjectState state, long sequence, boolean asNullVersion) {
+        List<VersionRow> remaining = new ArrayList<>(state.versions());
+        remaining.removeIf(version -> asNullVersion && version.nullVersion());
+        if (remaining.stream().anyMatch(version -> version.sequence() >= sequence)) {
+            throw new IllegalStateException("version " + sequence + " is not the newest");
+        }
+        return ObjectState.newestFirst(remaining);
+    }
+
+    private static ObjectState removeVersion(
+            ObjectState state, VersionId deletedId, long sequence) {
+        List<VersionRow> remaining = new ArrayList<>(state.versions());
+        if (!remaining.removeIf(version -> matches(version, deletedId, sequence))) {
+            throw new IllegalStateException("version " + deletedId + " does not exist");
+        }
+        return withOrderedVersions(state, remaining);
+    }
+
+    private static ObjectState updateVersion(
+            ObjectState state,
+            VersionId changed,
+            long sequence,
+            UnaryOperator<ObjectVersion> change) {
+        List<VersionRow> versions = new ArrayList<>();
+        boolean found = false;
+        for (VersionRow version : state.versions()) {
+            boolean isTarget = matches(version, changed, sequence);
+            found |= isTarget;
+            versions.add(
+                    isTarget && version instanceof ObjectRow row
+                            ? row.withVersion(change.apply(row.version()))
+                            : version);
+        }
+        if (!found) {
+            throw new IllegalStateException("version " + changed + " does not exist");
+        }
+        return withOrderedVersions(state, versions);
+    }
+
+    private static boolean matches(VersionRow version, VersionId id, long sequence) {
+        return version.sequence() == sequence && version.id().equals(id);
+    }
+
+    /**
+     * Returns the state with these versions. The newest becomes the current row if it is an object.
+     */
+    private static ObjectState withOrderedVersions(
+            ObjectState state, List<VersionRow> newestFirst) {
+        return !newestFirst.isEmpty() && newestFirst.getFirst() instanceof ObjectRow current
+                ? state.withVersions(
+                        current,
+                        ObjectState.newestFirst(newestFirst.subList(1, newestFirst.size())))
+                : state.withVersions(null, ObjectState.newestFirst(newestFirst));
+    }
+}

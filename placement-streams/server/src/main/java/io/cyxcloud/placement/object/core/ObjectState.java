@@ -1,0 +1,196 @@
+package io.cyxcloud.placement.object.core;
+
+import io.cyxcloud.events.bucket.BucketRules;
+import io.cyxcloud.events.bucket.Lifecycle;
+import io.cyxcloud.events.notification.BucketNotifications;
+import io.cyxcloud.events.object.UploadPart;
+import io.cyxcloud.events.state.FenceRow;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.state.UploadRow;
+import io.cyxcloud.events.state.VersionRow;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.events.value.VersionName.NullVersion;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The state needed to decide one object command: the rows of its key, its upload and its bucket.
+ *
+ * @param row the key's current version if that is an object; it is newer than all other versions
+ * @param noncurrent noncurrent versions and delete markers by sequence, newest first. If there are
+ *     many, only those that the command can affect are loaded: the null version, the named version,
+ *     and the two newest if {@code row} is null or a version is being deleted. For an expiration,
+ *     the next newer versions are loaded too, up to the number that a lifecycle rule can retain
+ * @param upload the upload that the command names
+ * @param parts the parts of that upload that the command names, by part number
+ * @param fence the bucket's fence in this partition, if any
+ * @param rules the bucket's rules in this partition
+ * @param lifecycle the bucket's lifecycle configuration in this partition
+ * @param notifications the bucket's notification configuration; it does not affect decisions
+ * @param history the key's history, loaded only for commands that need it
+ * @param bucketEmpty whether the bucket has no versions and no uploads in this partition;
+ *     meaningful only when fencing
+ */
+public record ObjectState(
+        @Nullable ObjectRow row,
+        SortedMap<Long, VersionRow> noncurrent,
+        @Nullable UploadRow upload,
+        SortedMap<Integer, UploadPart> parts,
+        @Nullable FenceRow fence,
+        BucketRules rules,
+        Lifecycle lifecycle,
+        BucketNotifications notifications,
+        KeyHistory history,
+        boolean bucketEmpty) {
+    public static final ObjectState EMPTY =
+            new ObjectState(
+                    null,
+                    newestFirst(List.of()),
+                    null,
+                    new TreeMap<>(),
+                    null,
+                    BucketRules.NONE,
+                    Lifecycle.NONE,
+                    BucketNotifications.NONE,
+                    KeyHistory.UNKNOWN,
+                    true);
+
+    /** Returns the versions keyed by sequence, newest first. */
+    public static SortedMap<Long, VersionRow> newestFirst(Iterable<? extends VersionRow> rows) {
+        SortedMap<Long, VersionRow> ordered = new TreeMap<>(Collections.reverseOrder());
+        rows.forEach(row -> ordered.put(row.sequence(), row));
+        return ordered;
+    }
+
+    /** Returns all loaded versions, newest first. */
+    public List<VersionRow> versions() {
+        List<VersionRow> all = new ArrayList<>(noncurrent.size() + 1);
+        if (row != null) {
+            all.add(row);
+        }
+        all.addAll(noncurrent.values());
+        return all;
+    }
+
+    /**
+     * Returns the current version, which may be a delete marker, or null if the key has no
+     * versions.
+     */
+    @Nullable VersionRow newest() {
+        if (row != null) {
+            return row;
+        }
+        return noncurrent.isEmpty() ? null : noncurrent.get(noncurrent.firstKey());
+    }
+
+    /** Returns the named version, or null if it is not in this state. */
+    @Nullable VersionRow find(VersionName name) {
+        return switch (name) {
+            case NullVersion _ -> find(VersionRow::nullVersion);
+            case ExactVersion(long sequence, VersionId id) ->
+                    find(version -> version.sequence() == sequence && version.id().equals(id));
+        };
+    }
+
+    /** Returns the sequence number for the next version. */
+    long nextSequence() {
+        VersionRow newest = newest();
+        // A bucket that was never versioned keeps a key's only version at sequence 0.
+        return !rules.isVersioned() ? 0 : newest == null ? 1 : newest.sequence() + 1;
+    }
+
+    /** Returns the version's client-visible name, or null if the bucket was never versioned. */
+    @Nullable VersionName nameOf(VersionRow version) {
+        return rules.isVersioned() ? version.name() : null;
+    }
+
+    ObjectState withVersions(
+            @Nullable ObjectRow updated, SortedMap<Long, VersionRow> newNoncurrent) {
+        return new ObjectState(
+                updated,
+                newNoncurrent,
+                upload,
+                parts,
+                fence,
+                rules,
+                lifecycle,
+                notifications,
+                history,
+                bucketEmpty);
+    }
+
+    ObjectState withUpload(@Nullable UploadRow updated, SortedMap<Integer, UploadPart> newParts) {
+        return new ObjectState(
+                row,
+                noncurrent,
+                updated,
+                newParts,
+                fence,
+                rules,
+                lifecycle,
+                notifications,
+                history,
+                bucketEmpty);
+    }
+
+    ObjectState withFence(@Nullable FenceRow updated) {
+        return new ObjectState(
+                row,
+                noncurrent,
+                upload,
+                parts,
+                updated,
+                rules,
+                lifecycle,
+                notifications,
+                history,
+                bucketEmpty);
+    }
+
+    ObjectState withHistory(KeyHistory updated) {
+        return new ObjectState(
+                row,
+                noncurrent,
+                upload,
+                parts,
+                fence,
+                rules,
+                lifecycle,
+                notifications,
+                updated,
+                bucketEmpty);
+    }
+
+    ObjectState withRules(
+            BucketRules updated, Lifecycle newLifecycle, BucketNotifications newNotifications) {
+        return new ObjectState(
+                row,
+                noncurrent,
+                upload,
+                parts,
+                fence,
+                updated,
+                newLifecycle,
+                newNotifications,
+                history,
+                bucketEmpty);
+    }
+
+    private @Nullable VersionRow find(Predicate<VersionRow> predicate) {
+        for (VersionRow version : versions()) {
+            if (predicate.test(version)) {
+                return version;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,138 @@
+package io.cyxcloud.placement.object.core;
+
+import io.cyxcloud.events.checksum.PartsChecksum;
+import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
+import io.cyxcloud.events.object.ObjectTemplate;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.PartReference;
+import io.cyxcloud.events.object.UploadChecksum;
+import io.cyxcloud.events.object.UploadPart;
+import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.value.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Assembles an object from the parts of a multipart upload, following S3's rules. */
+final class UploadAssembly {
+    /** The minimum size of every part except the last. */
+    static final long PART_BYTES_MIN = 5L << 20;
+
+    private UploadAssembly() {}
+
+    /** Returns the rejection if the listed parts do not form a valid object. */
+    static Optional<ObjectRejected> check(
+            Map<Integer, UploadPart> parts, List<PartReference> listed) {
+        if (listed.isEmpty() || listed.size() > UploadPart.NUMBER_MAX) {
+            return reject(Rejection.INVALID_ARGUMENT, listed.size() + " parts: expected 1..10000");
+        }
+        int previousNumber = 0;
+        for (PartReference reference : listed) {
+            if (reference.number() <= previousNumber) {
+                return reject(
+                        Rejection.INVALID_PART_ORDER,
+                        "part " + reference.number() + " after part " + previousNumber);
+            }
+            previousNumber = reference.number();
+        }
+        for (PartReference reference : listed) {
+            UploadPart part = parts.get(reference.number());
+            if (part == null || !part.etag().equalsIgnoreCase(reference.etag())) {
+                return reject(
+                        Rejection.INVALID_PART,
+                        "part " + reference.number() + " with ETag " + reference.etag());
+            }
+            if (reference.number() != listed.getLast().number()
+                    && part.sizeBytes() < PART_BYTES_MIN) {
+                return reject(
+                        Rejection.ENTITY_TOO_SMALL,
+                        "part " + reference.number() + " has " + part.sizeBytes() + " bytes");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the assembled version. The parts must have passed {@link #check}. */
+    static ObjectVersion assemble(
+            ObjectTemplate template, Map<Integer, UploadPart> parts, CompleteUpload complete) {
+        List<UploadPart> chosen =
+                complete.parts().stream().map(reference -> part(parts, reference)).toList();
+        return new ObjectVersion(
+                complete.version(),
+                chosen.stream().mapToLong(UploadPart::sizeBytes).sum(),
+                etag(chosen),
+                complete.atMs(),
+                template.storageClass(),
+                template.headers(),
+                template.userMetadata(),
+                checksums(template.checksum(), chosen),
+                new Streamed(chosen.stream().map(UploadPart::stream).toList()),
+                template.tags(),
+                template.retention(),
+                template.legalHold(),
+                template.acl(),
+                template.encryption(),
+                template.checksum() == null
+                        ? Bytes.EMPTY
+                        : PartsChecksum.concatenate(template.checksum(), chosen));
+    }
+
+    /** Returns whether the version's checksum matches the client's, or the client sent none. */
+    static boolean matchesExpectedChecksum(
+            ObjectTemplate template, CompleteUpload complete, ObjectVersion version) {
+        String expected = complete.checksum();
+        UploadChecksum rule = template.checksum();
+        if (expected == null) {
+            return true;
+        }
+        String computed = rule == null ? null : version.checksums().get(rule.algorithm());
+        return rule != null && computed != null && rule.matches(computed, expected);
+    }
+
+    /**
+     * Returns the object's checksums. The result is also empty if an earlier release stored a part
+     * without a checksum.
+     */
+    private static Map<String, String> checksums(
+            @Nullable UploadChecksum rule, List<UploadPart> parts) {
+        return rule == null
+                ? Map.of()
+                : PartsChecksum.of(rule, parts)
+                        .map(value -> Map.of(rule.algorithm(), value))
+                        .orElse(Map.of());
+    }
+
+    /**
+     * Returns the multipart ETag: the hex MD5 of the parts' MD5s, followed by "-" and the part
+     * count.
+     */
+    static String etag(List<UploadPart> parts) {
+        try {
+            MessageDigest md5 = MessageDigest.getInstance("MD5");
+            parts.forEach(part -> md5.update(HexFormat.of().parseHex(part.etag())));
+            return HexFormat.of().formatHex(md5.digest()) + "-" + parts.size();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static UploadPart part(Map<Integer, UploadPart> parts, PartReference reference) {
+        UploadPart part = parts.get(reference.number());
+        if (part == null) {
+            throw new IllegalStateException("part " + reference.number() + " was not checked");
+        }
+        return part;
+    }
+
+    private static Optional<ObjectRejected> reject(Rejection reason, String detail) {
+        return Optional.of(new ObjectRejected(reason, detail));
+    }
+}

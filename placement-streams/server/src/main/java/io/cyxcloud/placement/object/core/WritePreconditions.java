@@ -1,0 +1,88 @@
+package io.cyxcloud.placement.object.core;
+
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.object.WriteCondition.IfAbsent;
+import io.cyxcloud.events.object.WriteCondition.IfEtag;
+import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.state.VersionRow;
+import io.cyxcloud.events.value.Retention;
+import io.cyxcloud.events.value.VersionName.NullVersion;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
+
+/** Checks the preconditions of a write: the request's condition, retention and legal hold. */
+public final class WritePreconditions {
+    private WritePreconditions() {}
+
+    /**
+     * Returns the rejection if the row does not satisfy the condition. A delete marker counts as no
+     * object.
+     */
+    static Optional<ObjectRejected> checkCondition(
+            @Nullable ObjectRow row, WriteCondition condition) {
+        return switch (condition) {
+            case Always _ -> Optional.empty();
+            case IfAbsent(String etag) ->
+                    row == null || (etag != null && !etag.equals(row.version().etag()))
+                            ? Optional.empty()
+                            : reject(
+                                    Rejection.PRECONDITION_FAILED,
+                                    "If-None-Match: the object exists");
+            case IfEtag(String etag) -> {
+                if (row == null) {
+                    yield reject(Rejection.NO_SUCH_KEY, "If-Match: the object does not exist");
+                }
+                yield etag.equals("*") || etag.equals(row.version().etag())
+                        ? Optional.empty()
+                        : reject(
+                                Rejection.PRECONDITION_FAILED,
+                                "If-Match: the ETag is " + row.version().etag());
+            }
+        };
+    }
+
+    /** Returns the rejection if a legal hold or a retention period forbids deleting the version. */
+    public static Optional<ObjectRejected> checkObjectLock(
+            VersionRow row, long atMs, boolean bypassGovernance) {
+        if (!(row instanceof ObjectRow object)) {
+            return Optional.empty();
+        }
+        ObjectVersion version = object.version();
+        if (version.legalHold()) {
+            return reject(Rejection.OBJECT_LOCKED, "the version is under a legal hold");
+        }
+        Retention retention = version.retention();
+        if (retention == null || retention.untilMs() <= atMs) {
+            return Optional.empty();
+        }
+        return switch (retention.mode()) {
+            case GOVERNANCE ->
+                    bypassGovernance
+                            ? Optional.empty()
+                            : reject(
+                                    Rejection.OBJECT_LOCKED,
+                                    "governance retention until " + retention.untilMs());
+            case COMPLIANCE ->
+                    reject(
+                            Rejection.OBJECT_LOCKED,
+                            "compliance retention until " + retention.untilMs());
+        };
+    }
+
+    /** Returns the rejection if the write would replace a null version that is locked. */
+    static Optional<ObjectRejected> checkNullVersionLock(ObjectState state, long atMs) {
+        VersionRow replaced =
+                ObjectDecider.writesNullVersion(state) ? state.find(new NullVersion()) : null;
+        return replaced == null ? Optional.empty() : checkObjectLock(replaced, atMs, false);
+    }
+
+    static Optional<ObjectRejected> reject(Rejection reason, String detail) {
+        return Optional.of(new ObjectRejected(reason, detail));
+    }
+}

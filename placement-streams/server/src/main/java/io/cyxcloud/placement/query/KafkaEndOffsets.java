@@ -1,0 +1,184 @@
+package io.cyxcloud.placement.query;
+
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.Topic;
+
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.LogContext;
+import org.apache.kafka.common.utils.Time;
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+
+/**
+ * Fetches end offsets from partition leaders. Each broker has its own fetcher, so an unresponsive
+ * broker delays only its own partitions. Thread-safe.
+ *
+ * <p>A background thread looks up the leaders of new partitions and of those whose leader failed.
+ * It also refreshes all leaders every second, because a deposed leader may still respond, and to
+ * detect whether any broker is reachable.
+ *
+ * <p>Reading uncommitted end offsets is correct here, because the command topics are not
+ * transactional.
+ */
+public final class KafkaEndOffsets implements EndOffsetSource {
+    private static final Duration METADATA_TIMEOUT = Duration.ofSeconds(3);
+
+    /** The maximum age of leader metadata. Each refresh also serves as a broker liveness check. */
+    private static final int METADATA_REFRESH_MS = 1_000;
+
+    private static final Duration STOP_MAX = Duration.ofSeconds(5);
+
+    private final AdminClientConfig security;
+    private final Consumer<byte[], byte[]> lookup;
+    private final EndOffsetRequestQueue unrouted = new EndOffsetRequestQueue();
+    private final Map<TopicPartition, BrokerEndOffsetFetcher> leaders = new ConcurrentHashMap<>();
+    private final ConcurrentMap<TopicPartition, Integer> epochs = new ConcurrentHashMap<>();
+    private final Map<Integer, BrokerEndOffsetFetcher> brokers = new ConcurrentHashMap<>();
+    private final Thread thread;
+    private volatile long lastResponseNs = System.nanoTime();
+
+    public KafkaEndOffsets(KafkaAccess kafka) {
+        this(
+                kafka,
+                kafka.reader(
+                        Map.of(
+                                "request.timeout.ms",
+                                (int) BrokerEndOffsetFetcher.REQUEST_MAX.toMillis())));
+    }
+
+    /**
+     * Creates an instance with a custom source of leader metadata.
+     *
+     * @param lookup the metadata source; it is closed with this instance
+     */
+    KafkaEndOffsets(KafkaAccess kafka, Consumer<byte[], byte[]> lookup) {
+        this.security = new AdminClientConfig(kafka.with(Map.of()));
+        this.lookup = lookup;
+        this.thread = Thread.ofPlatform().daemon().name("log-leaders").start(this::run);
+    }
+
+    @Override
+    public CompletableFuture<Long> endOffset(Topic<?> topic, int partition) {
+        TopicPartition topicPartition = new TopicPartition(topic.name(), partition);
+        BrokerEndOffsetFetcher leader = leaders.get(topicPartition);
+        return (leader == null ? unrouted.add(topicPartition) : fetch(leader, topicPartition))
+                .copy();
+    }
+
+    /** Returns the time since any broker last responded. */
+    public Duration timeSinceLastResponse() {
+        return Duration.ofNanos(Math.max(0, System.nanoTime() - lastResponseNs));
+    }
+
+    @Override
+    public void close() {
+        unrouted.close();
+        lookup.wakeup();
+        try {
+            thread.join(STOP_MAX);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        brokers.values().forEach(BrokerEndOffsetFetcher::close);
+    }
+
+    private CompletableFuture<Long> fetch(BrokerEndOffsetFetcher leader, TopicPartition partition) {
+        return leader.end(partition)
+                .whenComplete((_, failure) -> {
+                    if (failure == null) {
+                        lastResponseNs = System.nanoTime();
+                    } else {
+                        leaders.remove(partition, leader);
+                    }
+                });
+    }
+
+    private void run() {
+        try (lookup) {
+            while (!unrouted.isClosed()) {
+                var batch = unrouted.takeBatch(METADATA_REFRESH_MS);
+                route(batch);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Refreshes the leaders and forwards each request to its partition's current leader. */
+    private void route(Map<TopicPartition, CompletableFuture<Long>> batch) {
+        try {
+            Map<String, List<PartitionInfo>> topics = lookup.listTopics(METADATA_TIMEOUT);
+            lastResponseNs = System.nanoTime();
+            // Probe even without a waiting reader, to learn a new leader's epoch before the old
+            // leader returns.
+            for (TopicPartition known : epochs.keySet()) {
+                forward(leader(topics, known), known, new CompletableFuture<>());
+            }
+            batch.forEach(
+                    (partition, result) -> forward(leader(topics, partition), partition, result));
+        } catch (RuntimeException
+                | Error e) { // Keep the thread alive, because its death would go unnoticed.
+            batch.values().forEach(result -> result.completeExceptionally(e));
+        }
+    }
+
+    private void forward(
+            @Nullable Node leader, TopicPartition partition, CompletableFuture<Long> result) {
+        if (leader == null) {
+            result.completeExceptionally(new IllegalStateException(partition + " has no leader"));
+            return;
+        }
+        BrokerEndOffsetFetcher fetcher = fetcherFor(leader);
+        leaders.put(partition, fetcher);
+        var _ =
+                fetch(fetcher, partition)
+                        .whenComplete((end, failure) -> {
+                            if (failure == null) {
+                                result.complete(end);
+                            } else {
+                                result.completeExceptionally(failure);
+                            }
+                        });
+    }
+
+    /** Returns the broker's fetcher, replacing it if the broker's address has changed. */
+    private BrokerEndOffsetFetcher fetcherFor(Node broker) {
+        BrokerEndOffsetFetcher known = brokers.get(broker.id());
+        if (known != null && known.broker().equals(broker)) {
+            return known;
+        }
+        BrokerEndOffsetFetcher fetcher =
+                new BrokerEndOffsetFetcher(
+                        broker,
+                        InetAddress::getAllByName,
+                        ClientUtils.createChannelBuilder(security, Time.SYSTEM, new LogContext()),
+                        epochs);
+        brokers.put(broker.id(), fetcher);
+        if (known != null) {
+            known.close();
+        }
+        return fetcher;
+    }
+
+    private static @Nullable Node leader(
+            Map<String, List<PartitionInfo>> topics, TopicPartition partition) {
+        return topics.getOrDefault(partition.topic(), List.of()).stream()
+                .filter(info -> info.partition() == partition.partition())
+                .findFirst()
+                .map(PartitionInfo::leader)
+                .filter(leader -> !leader.isEmpty())
+                .orElse(null);
+    }
+}

@@ -1,0 +1,631 @@
+package io.cyxcloud.placement.query;
+
+import io.cyxcloud.events.identity.Entity;
+import io.cyxcloud.events.identity.IdentityReply;
+import io.cyxcloud.events.query.BucketReply.BucketDone;
+import io.cyxcloud.events.query.MetadataQuery;
+import io.cyxcloud.events.query.MetadataQuery.FindAlerts;
+import io.cyxcloud.events.query.MetadataQuery.FindBucket;
+import io.cyxcloud.events.query.MetadataQuery.FindBucketOutcome;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.events.query.MetadataQuery.FindChunkCounts;
+import io.cyxcloud.events.query.MetadataQuery.FindChunks;
+import io.cyxcloud.events.query.MetadataQuery.FindDigest;
+import io.cyxcloud.events.query.MetadataQuery.FindEntities;
+import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
+import io.cyxcloud.events.query.MetadataQuery.FindHistory;
+import io.cyxcloud.events.query.MetadataQuery.FindIdentityOutcome;
+import io.cyxcloud.events.query.MetadataQuery.FindObject;
+import io.cyxcloud.events.query.MetadataQuery.FindObjectAsOf;
+import io.cyxcloud.events.query.MetadataQuery.FindObjectCounts;
+import io.cyxcloud.events.query.MetadataQuery.FindObjectOutcome;
+import io.cyxcloud.events.query.MetadataQuery.FindOwners;
+import io.cyxcloud.events.query.MetadataQuery.FindParts;
+import io.cyxcloud.events.query.MetadataQuery.FindSetting;
+import io.cyxcloud.events.query.MetadataQuery.FindStoredSize;
+import io.cyxcloud.events.query.MetadataQuery.FindUsers;
+import io.cyxcloud.events.query.MetadataQuery.ListObjects;
+import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
+import io.cyxcloud.events.query.MetadataQuery.ListUploads;
+import io.cyxcloud.events.query.MetadataQuery.ListVersions;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.AlertsResponse;
+import io.cyxcloud.events.query.MetadataResponse.BucketOutcomeResponse;
+import io.cyxcloud.events.query.MetadataResponse.BucketResponse;
+import io.cyxcloud.events.query.MetadataResponse.ChunkCountsResponse;
+import io.cyxcloud.events.query.MetadataResponse.ChunksResponse;
+import io.cyxcloud.events.query.MetadataResponse.DigestResponse;
+import io.cyxcloud.events.query.MetadataResponse.EntitiesResponse;
+import io.cyxcloud.events.query.MetadataResponse.EntityOutcomeResponse;
+import io.cyxcloud.events.query.MetadataResponse.HistoryResponse;
+import io.cyxcloud.events.query.MetadataResponse.IdentityOutcomeResponse;
+import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
+import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectCountsResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectOutcomeResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectPageResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectResponse;
+import io.cyxcloud.events.query.MetadataResponse.OutOfHistoryResponse;
+import io.cyxcloud.events.query.MetadataResponse.OutcomeUnknownResponse;
+import io.cyxcloud.events.query.MetadataResponse.OwnersResponse;
+import io.cyxcloud.events.query.MetadataResponse.PartsResponse;
+import io.cyxcloud.events.query.MetadataResponse.SettingResponse;
+import io.cyxcloud.events.query.MetadataResponse.StoredSizeResponse;
+import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
+import io.cyxcloud.events.query.MetadataResponse.UploadPageResponse;
+import io.cyxcloud.events.query.MetadataResponse.UsersResponse;
+import io.cyxcloud.events.query.MetadataResponse.VersionPageResponse;
+import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.state.MarkerRow;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.state.VersionRow;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.placement.api.MetadataRoute;
+import io.cyxcloud.placement.bucket.BucketView;
+import io.cyxcloud.placement.chunk.ChunkView;
+import io.cyxcloud.placement.identity.IdentityView;
+import io.cyxcloud.placement.listing.core.ListingPages;
+import io.cyxcloud.placement.object.ObjectView;
+import io.cyxcloud.placement.runtime.NotServedException;
+import io.cyxcloud.placement.runtime.OpenPartition;
+import io.cyxcloud.placement.runtime.PartitionHistory;
+import io.cyxcloud.placement.topology.ServedPartitions;
+
+import org.apache.kafka.streams.errors.InvalidStateStoreException;
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * Executes queries against the partitions that this process serves. Blocking and thread-safe.
+ *
+ * <p>Reads are linearizable through ReadIndex. After a query arrives, the service fetches the end
+ * offset of the partition's input from the broker and waits until the fold has applied everything
+ * before it. This is correct even if the process has lost ownership meanwhile, because the fold is
+ * a function of the log and every previously acknowledged write lies below that offset.
+ *
+ * <p>A query that accepts a stale response does not wait, and is served even while the log is
+ * unreachable.
+ */
+public final class QueryService implements MetadataRoute {
+    private static final int PARTS_MAX = 1_000;
+
+    /**
+     * A tick that was already in flight when the query arrived may be too early for it. The next
+     * one cannot be.
+     */
+    private static final int TICKS_AWAITED_MAX = 2;
+
+    private final ServedPartitions served;
+    private final EndOffsetSource endOffsets;
+    private final PartitionOwners owners;
+    private final LogTimeTicker logTime;
+
+    public QueryService(
+            ServedPartitions served,
+            EndOffsetSource endOffsets,
+            PartitionOwners owners,
+            LogTimeTicker logTime) {
+        this.served = served;
+        this.endOffsets = endOffsets;
+        this.owners = owners;
+        this.logTime = new CoalescingLogTimeTicker(logTime);
+    }
+
+    @Override
+    public MetadataResponse query(MetadataQuery query, Duration timeout) {
+        return execute(query, new WaitPolicy(System.nanoTime() + timeout.toNanos(), true));
+    }
+
+    @Override
+    public MetadataResponse queryStaleOk(MetadataQuery query, Duration timeout) {
+        return execute(query, new WaitPolicy(System.nanoTime() + timeout.toNanos(), false));
+    }
+
+    @Override
+    public Optional<CompletableFuture<Supplier<MetadataResponse>>> whenCurrent(
+            MetadataQuery query) {
+        try {
+            return switch (query) {
+                case FindBucket find -> {
+                    BucketView view = served.bucket(query.partition());
+                    yield whenCaughtUp(
+                            view.open(), Topics.BUCKET_COMMANDS, () -> bucket(view, find));
+                }
+                case FindSetting find -> {
+                    BucketView view = served.bucket(query.partition());
+                    yield whenCaughtUp(
+                            view.open(), Topics.BUCKET_COMMANDS, () -> setting(view, find));
+                }
+                case FindObject find -> {
+                    ObjectView view = served.object(query.partition());
+                    yield whenCaughtUp(
+                            view.open(), Topics.OBJECT_COMMANDS, () -> object(view, find));
+                }
+                case FindChunks find -> {
+                    ChunkView view = served.chunk(query.partition());
+                    yield whenCaughtUp(view.open(), Topics.PLACEMENTS, () -> chunks(view, find));
+                }
+                case FindBucketOutcome find -> {
+                    BucketView view = served.bucket(query.partition());
+                    yield whenApplied(view.open(), find.offset(), () -> outcome(view, find));
+                }
+                case FindObjectOutcome find -> {
+                    ObjectView view = served.object(query.partition());
+                    yield whenApplied(view.open(), find.offset(), () -> outcome(view, find));
+                }
+                case FindIdentityOutcome find -> {
+                    IdentityView view = served.identity(query.partition());
+                    yield whenApplied(view.open(), find.offset(), () -> outcome(view, find));
+                }
+                case FindBuckets _,
+                        FindUsers _,
+                        FindEntities _,
+                        FindObjectAsOf _,
+                        FindHistory _,
+                        FindStoredSize _,
+                        FindParts _,
+                        FindHeldShards _,
+                        ListObjects _,
+                        ListObjectsAsOf _,
+                        ListUploads _,
+                        ListVersions _,
+                        FindAlerts _,
+                        FindDigest _,
+                        FindChunkCounts _,
+                        FindObjectCounts _,
+                        FindOwners _ ->
+                        Optional.empty();
+            };
+        } catch (NotServedException e) {
+            return Optional.of(CompletableFuture.failedFuture(e));
+        }
+    }
+
+    /** Serves the replies to recent commands from memory. */
+    @Override
+    public @Nullable MetadataResponse cachedResponse(MetadataQuery query) {
+        if (!(query instanceof FindObjectOutcome find)) {
+            return null;
+        }
+        try {
+            return served.object(find.partition())
+                    .open()
+                    .outcome(find.offset(), find.commandId())
+                    .map(ObjectOutcomeResponse::new)
+                    .orElse(null);
+        } catch (NotServedException e) {
+            return null;
+        }
+    }
+
+    private Optional<CompletableFuture<Supplier<MetadataResponse>>> whenCaughtUp(
+            OpenPartition<?> open, Topic<?> topic, Supplier<MetadataResponse> read) {
+        CompletableFuture<Supplier<MetadataResponse>> current = new CompletableFuture<>();
+        var _ =
+                endOffsets
+                        .endOffset(topic, open.partition())
+                        .whenComplete((end, failure) -> {
+                            if (failure == null) {
+                                whenApplied(open, end - 1, read, current);
+                            } else {
+                                current.completeExceptionally(failure);
+                            }
+                        });
+        return Optional.of(current);
+    }
+
+    private static Optional<CompletableFuture<Supplier<MetadataResponse>>> whenApplied(
+            OpenPartition<?> open, long offset, Supplier<MetadataResponse> read) {
+        CompletableFuture<Supplier<MetadataResponse>> current = new CompletableFuture<>();
+        whenApplied(open, offset, read, current);
+        return Optional.of(current);
+    }
+
+    /**
+     * Completes {@code current} once the offset is applied. The read is bound to the same {@code
+     * OpenPartition} that was awaited, because the instance may reopen the partition and then lag
+     * behind.
+     */
+    private static void whenApplied(
+            OpenPartition<?> open,
+            long offset,
+            Supplier<MetadataResponse> read,
+            CompletableFuture<Supplier<MetadataResponse>> current) {
+        CompletableFuture<Void> applied = open.whenApplied(offset);
+        var _ =
+                applied.whenComplete((_, failure) -> {
+                    if (failure == null) {
+                        current.complete(() -> ifServed(open.partition(), read));
+                    } else {
+                        current.completeExceptionally(failure);
+                    }
+                });
+        var _ = // Unregister the waiter if the caller cancels.
+                current.whenComplete((_, _) -> {
+                    if (current.isCancelled()) {
+                        open.cancelWait(applied);
+                    }
+                });
+    }
+
+    private static MetadataResponse ifServed(int partition, Supplier<MetadataResponse> read) {
+        try {
+            return read.get();
+        } catch (NotServedException | InvalidStateStoreException e) {
+            return new NotOwnerResponse(partition);
+        }
+    }
+
+    /**
+     * Specifies how long, and for which condition, a query waits.
+     *
+     * @param linearizable whether to wait until all records that were in the log on arrival are
+     *     applied
+     */
+    private record WaitPolicy(long deadlineNs, boolean linearizable) {}
+
+    private MetadataResponse execute(MetadataQuery query, WaitPolicy wait) {
+        try {
+            return switch (query) {
+                case MetadataQuery.BucketTableQuery ofBuckets ->
+                        executeBucketQuery(ofBuckets, wait);
+                case MetadataQuery.IdentityTableQuery ofIdentity ->
+                        executeIdentityQuery(ofIdentity, wait);
+                case MetadataQuery.ObjectTableQuery ofObjects ->
+                        executeObjectQuery(ofObjects, wait);
+                case FindChunks find -> chunks(find, wait);
+                case FindHeldShards find -> heldShards(find, wait);
+                case FindDigest find -> digest(find, wait.deadlineNs());
+                case FindChunkCounts find -> counts(find, wait.deadlineNs());
+                case FindObjectCounts find -> counts(find, wait.deadlineNs());
+                case FindAlerts find ->
+                        new AlertsResponse(served.open(find.table(), find.partition()).alerts());
+                case FindOwners find -> new OwnersResponse(owners.owners(find.table()));
+            };
+        } catch (NotServedException | InvalidStateStoreException e) {
+            return new NotOwnerResponse(query.partition());
+        } catch (TimeoutException e) {
+            return new UnavailableResponse("the partition was not applied in time");
+        } catch (ExecutionException e) {
+            return e.getCause() instanceof NotServedException
+                    ? new NotOwnerResponse(query.partition())
+                    : new UnavailableResponse(String.valueOf(e.getCause()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new UnavailableResponse("interrupted");
+        }
+    }
+
+    @Override
+    public void close() {
+        endOffsets.close();
+    }
+
+    private MetadataResponse executeBucketQuery(
+            MetadataQuery.BucketTableQuery query, WaitPolicy wait)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        BucketView view = served.bucket(query.partition());
+        return switch (query) {
+            case FindBucket find -> {
+                awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
+                yield bucket(view, find);
+            }
+            case FindBuckets find -> {
+                awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
+                yield view.buckets(find);
+            }
+            case FindSetting find -> {
+                awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
+                yield setting(view, find);
+            }
+            case FindBucketOutcome find -> {
+                awaitApplied(view.open(), find.offset(), wait);
+                yield outcome(view, find);
+            }
+        };
+    }
+
+    private static MetadataResponse bucket(BucketView view, FindBucket find) {
+        return new BucketResponse(view.bucket(find.name()));
+    }
+
+    private static MetadataResponse setting(BucketView view, FindSetting find) {
+        return new SettingResponse(view.setting(find.name(), find.setting()));
+    }
+
+    private MetadataResponse outcome(BucketView view, FindBucketOutcome find) {
+        return view.open()
+                .outcome(find.offset(), find.commandId())
+                .<MetadataResponse>map(BucketOutcomeResponse::new)
+                .orElseGet(() -> outcomeByRow(view, find));
+    }
+
+    private MetadataResponse executeIdentityQuery(
+            MetadataQuery.IdentityTableQuery query, WaitPolicy wait)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        IdentityView view = served.identity(query.partition());
+        return switch (query) {
+            case FindUsers() -> {
+                awaitCaughtUp(view.open(), Topics.IDENTITY_COMMANDS, wait);
+                yield new UsersResponse(view.users());
+            }
+            case FindEntities find -> {
+                awaitCaughtUp(view.open(), Topics.IDENTITY_COMMANDS, wait);
+                yield new EntitiesResponse(
+                        view.entities(new Entity(find.kind(), find.from()), find.countMax()));
+            }
+            case FindIdentityOutcome find -> {
+                awaitApplied(view.open(), find.offset(), wait);
+                yield outcome(view, find);
+            }
+        };
+    }
+
+    private MetadataResponse outcome(IdentityView view, FindIdentityOutcome find) {
+        IdentityReply reply =
+                view.open()
+                        .outcome(find.offset(), find.commandId())
+                        .orElseGet(() -> view.findReply(find.commandId()));
+        return switch (reply) {
+            case null -> outcomeUnknown(find.offset());
+            case IdentityReply.LegacyReply closed -> new IdentityOutcomeResponse(closed);
+            case IdentityReply.EntityDone done -> new EntityOutcomeResponse(done);
+        };
+    }
+
+    private MetadataResponse executeObjectQuery(
+            MetadataQuery.ObjectTableQuery query, WaitPolicy wait)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        ObjectView view = served.object(query.partition());
+        if (query instanceof FindObjectOutcome find) {
+            awaitApplied(view.open(), find.offset(), wait);
+            return outcome(view, find);
+        }
+        awaitCaughtUp(view.open(), Topics.OBJECT_COMMANDS, wait);
+        return switch (query) {
+            case FindObject find -> object(view, find);
+            case FindObjectAsOf find ->
+                    awaitLogTimePast(find.timeMs(), view, wait)
+                            ? asOf(view, find)
+                            : logTimeNotReached(find.timeMs());
+            case FindHistory _ -> history(view);
+            case FindStoredSize find -> new StoredSizeResponse(view.size(find.buckets()));
+            case ListObjectsAsOf list ->
+                    awaitLogTimePast(list.timeMs(), view, wait)
+                            ? asOf(view, list)
+                            : logTimeNotReached(list.timeMs());
+            case ListVersions list -> {
+                DeletionId fence = view.fencedBy(list.query().bucket());
+                yield new VersionPageResponse(
+                        ListingPages.versionPage(view.versions(list.query())), fence);
+            }
+            case ListObjects list -> {
+                DeletionId fence = view.fencedBy(list.query().bucket());
+                yield new ObjectPageResponse(ListingPages.page(view.objects(list.query())), fence);
+            }
+            case FindParts find -> parts(view, find);
+            case ListUploads list -> {
+                DeletionId fence = view.fencedBy(list.query().bucket());
+                yield new UploadPageResponse(
+                        ListingPages.uploadPage(view.uploads(list.query())), fence);
+            }
+            case FindObjectOutcome _ -> throw new IllegalStateException("handled above");
+        };
+    }
+
+    private MetadataResponse outcome(ObjectView view, FindObjectOutcome find) {
+        return view.open()
+                .outcome(find.offset(), find.commandId())
+                .<MetadataResponse>map(ObjectOutcomeResponse::new)
+                .orElseGet(() -> outcomeByRow(view, find));
+    }
+
+    private static MetadataResponse object(ObjectView view, FindObject find) {
+        DeletionId fence = view.fencedBy(find.bucket());
+        boolean versioned = view.rules(find.bucket()).isVersioned();
+        return switch (view.version(find.bucket(), find.key(), find.version())) {
+            case ObjectRow row ->
+                    new ObjectResponse(
+                            row,
+                            fence,
+                            null,
+                            versioned,
+                            find.version() == null
+                                    ? view.expiry(find.bucket(), find.key(), row)
+                                    : null);
+            case MarkerRow marker -> new ObjectResponse(null, fence, marker, versioned, null);
+            case null -> new ObjectResponse(null, fence, null, versioned, null);
+        };
+    }
+
+    /**
+     * Returns whether log time has passed {@code timeMs}. No later command can then precede that
+     * time, so an as-of query is repeatable. Log time stands still on an idle partition, so this
+     * method appends a tick first if necessary.
+     */
+    private boolean awaitLogTimePast(long timeMs, ObjectView view, WaitPolicy wait)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        for (int i = 0;
+                i < TICKS_AWAITED_MAX && !view.clock().hasPassed(timeMs) && wait.linearizable();
+                i++) {
+            long tickOffset =
+                    logTime.appendTick(view.open().partition())
+                            .get(wait.deadlineNs() - System.nanoTime(), TimeUnit.NANOSECONDS);
+            awaitApplied(view.open(), tickOffset, wait);
+        }
+        return view.clock().hasPassed(timeMs);
+    }
+
+    private static MetadataResponse logTimeNotReached(long timeMs) {
+        return new UnavailableResponse("log time has not passed " + timeMs);
+    }
+
+    private static MetadataResponse asOf(ObjectView view, FindObjectAsOf find) {
+        DeletionId fence = view.fencedBy(find.bucket());
+        boolean versioned = view.rules(find.bucket()).isVersioned();
+        ObjectRow row = view.objectAsOf(find.bucket(), find.key(), find.timeMs());
+        long erasedMs = row == null ? view.erasedMs(find.bucket(), find.key()) : 0;
+        return checkHistoryWindow(
+                view,
+                find.timeMs(),
+                new ObjectResponse(
+                        row,
+                        fence,
+                        null,
+                        versioned,
+                        null,
+                        find.timeMs() < erasedMs ? erasedMs : 0,
+                        row == null
+                                ? List.of()
+                                : view.latestTags(find.bucket(), find.key(), row, find.timeMs())));
+    }
+
+    private static MetadataResponse asOf(ObjectView view, ListObjectsAsOf list) {
+        DeletionId fence = view.fencedBy(list.query().bucket());
+        var page = ListingPages.page(view.objectsAsOf(list.query(), list.timeMs()));
+        return checkHistoryWindow(view, list.timeMs(), new ObjectPageResponse(page, fence));
+    }
+
+    /**
+     * Returns the response unless the time is outside the history window. The check follows the
+     * read, so that a concurrent purge cannot go unnoticed.
+     */
+    private static MetadataResponse checkHistoryWindow(
+            ObjectView view, long timeMs, MetadataResponse response) {
+        long fromMs = view.history().fromMs();
+        return view.clock().logMs(timeMs) < fromMs ? new OutOfHistoryResponse(fromMs) : response;
+    }
+
+    private static MetadataResponse history(ObjectView view) {
+        PartitionHistory history = view.history();
+        return new HistoryResponse(history.logMs(), view.horizonMs(), history.fromMs());
+    }
+
+    private static MetadataResponse parts(ObjectView view, FindParts find) {
+        if (find.partsMax() < 0 || find.partsMax() > PARTS_MAX || find.afterPart() < 0) {
+            return new InvalidQueryResponse("partsMax " + find.partsMax() + ": expected 0..1000");
+        }
+        DeletionId fence = view.fencedBy(find.bucket());
+        return new PartsResponse(
+                view.parts(
+                        find.bucket(),
+                        find.key(),
+                        find.upload(),
+                        find.afterPart(),
+                        find.partsMax()),
+                fence);
+    }
+
+    private MetadataResponse chunks(FindChunks find, WaitPolicy wait)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        ChunkView view = served.chunk(find.partition());
+        awaitCaughtUp(view.open(), Topics.PLACEMENTS, wait);
+        return chunks(view, find);
+    }
+
+    private static MetadataResponse chunks(ChunkView view, FindChunks find) {
+        return new ChunksResponse(
+                find.chunkCount() == 0
+                        ? List.of()
+                        : view.chunks(find.stream(), find.firstChunk(), find.chunkCount()));
+    }
+
+    /**
+     * Returns a node's shards, including those from shard events appended before the query arrived.
+     */
+    private MetadataResponse heldShards(FindHeldShards find, WaitPolicy wait)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        ChunkView view = served.chunk(find.partition());
+        awaitCaughtUp(view.open(), Topics.PLACEMENTS, wait);
+        awaitCaughtUp(view.shardEvents(), Topics.SHARD_EVENTS, wait);
+        return view.heldShards(find.node(), find.from(), find.chunksMax());
+    }
+
+    /**
+     * Returns a digest. It is deliberately not linearizable, because callers compare digests by the
+     * offsets in them.
+     */
+    private MetadataResponse digest(FindDigest find, long deadlineNs)
+            throws InterruptedException, TimeoutException {
+        return new DigestResponse(served.digests(find.table(), find.partition()).take(deadlineNs));
+    }
+
+    private MetadataResponse counts(FindChunkCounts find, long deadlineNs)
+            throws InterruptedException, TimeoutException {
+        var counted = served.chunk(find.partition()).counts().take(deadlineNs);
+        return new ChunkCountsResponse(counted.counts(), counted.ageMs());
+    }
+
+    private MetadataResponse counts(FindObjectCounts find, long deadlineNs)
+            throws InterruptedException, TimeoutException {
+        var counted = served.object(find.partition()).counts().take(deadlineNs);
+        return new ObjectCountsResponse(counted.counts(), counted.ageMs());
+    }
+
+    private MetadataResponse outcomeUnknown(long offset) {
+        return new OutcomeUnknownResponse(
+                served.evidence().finding().isPresent()
+                        ? "the event log lost records; an operator must run 'cyxcloud log"
+                              + " reconcile'"
+                        : "the command at " + offset + " was applied");
+    }
+
+    /**
+     * Derives the outcome from the row if this command wrote it last. This is needed after a
+     * partition move or a restart.
+     */
+    private MetadataResponse outcomeByRow(BucketView view, FindBucketOutcome find) {
+        BucketRow row = view.bucket(find.name());
+        return row != null && row.lastCommand().equals(find.commandId())
+                ? new BucketOutcomeResponse(new BucketDone(row))
+                : outcomeUnknown(find.offset());
+    }
+
+    private MetadataResponse outcomeByRow(ObjectView view, FindObjectOutcome find) {
+        boolean versioned = view.rules(find.bucket()).isVersioned();
+        VersionRow newest = view.newest(find.bucket(), find.key());
+        return newest == null || !newest.lastCommand().equals(find.commandId())
+                ? outcomeUnknown(find.offset())
+                : new ObjectOutcomeResponse(
+                        switch (newest) {
+                            case ObjectRow row ->
+                                    ObjectWritten.of(row.version(), versioned ? row.name() : null);
+                            case MarkerRow marker -> new ObjectAccepted(marker.name(), true);
+                        });
+    }
+
+    private void awaitCaughtUp(OpenPartition<?> open, Topic<?> topic, WaitPolicy wait)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        if (!wait.linearizable()) {
+            return;
+        }
+        long end =
+                endOffsets
+                        .endOffset(topic, open.partition())
+                        .get(wait.deadlineNs() - System.nanoTime(), TimeUnit.NANOSECONDS);
+        awaitApplied(open, end - 1, wait);
+    }
+
+    private static void awaitApplied(OpenPartition<?> open, long offset, WaitPolicy wait)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        CompletableFuture<Void> applied = open.whenApplied(offset);
+        try {
+            applied.get(wait.deadlineNs() - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            open.cancelWait(applied);
+            throw e;
+        }
+    }
+}

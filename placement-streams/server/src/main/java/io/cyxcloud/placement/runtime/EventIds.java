@@ -1,0 +1,43 @@
+package io.cyxcloud.placement.runtime;
+
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/** Reads the headers by which a derived event identifies the record that it was derived from. */
+public final class EventIds {
+    /** The {@link RecordAnchor#checksum} of an event's command: 4 bytes, big-endian. */
+    static final String SOURCE_CHECKSUM_HEADER = "cyx-source-crc";
+
+    private static final int PARTS = 4;
+
+    private EventIds() {}
+
+    /** Returns false if the event names the checksum of a different command. */
+    public static boolean matchesSource(
+            Headers event, byte @Nullable [] key, byte @Nullable [] value) {
+        Header checksum = event.lastHeader(SOURCE_CHECKSUM_HEADER);
+        return checksum == null || Arrays.equals(checksum.value(), sourceChecksum(key, value));
+    }
+
+    static byte[] sourceChecksum(byte @Nullable [] key, byte @Nullable [] value) {
+        return ByteBuffer.allocate(Integer.BYTES)
+                .putInt(RecordAnchor.of(0, key, value).checksum())
+                .array();
+    }
+
+    /** Returns the offset of the record that an event was derived from; -1 if it names none. */
+    public static long sourceOffset(Headers headers) {
+        Header id = headers.lastHeader(SinkKey.EVENT_ID_HEADER);
+        if (id == null || id.value() == null) {
+            return -1;
+        }
+        String[] parts = new String(id.value(), StandardCharsets.UTF_8).split("/", -1);
+        boolean wellFormed = parts.length == PARTS && parts[2].matches("[0-9]{1,18}");
+        return wellFormed ? Long.parseLong(parts[2]) : -1;
+    }
+}

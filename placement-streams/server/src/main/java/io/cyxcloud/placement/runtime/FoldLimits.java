@@ -1,0 +1,39 @@
+package io.cyxcloud.placement.runtime;
+
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.placement.membership.core.MembershipLimits;
+
+import java.util.function.IntConsumer;
+
+/**
+ * The configuration of the topology.
+ *
+ * @param objectPartitionCount the number of partitions of the object command topic
+ * @param chunkPartitionCount the number of partitions of the placement topic
+ * @param sendIdleTick appends a {@code IdleTick} command to an idle object partition; must not
+ *     block for long
+ * @param emittedOffsets queried by tasks that start with an empty store
+ */
+public record FoldLimits(
+        MembershipLimits membership,
+        GarbageLimits garbage,
+        int objectPartitionCount,
+        int chunkPartitionCount,
+        IntConsumer sendIdleTick,
+        EmittedOffsets emittedOffsets) {
+    /** Creates the configuration for a log without previously emitted events. */
+    public FoldLimits(
+            MembershipLimits membership,
+            GarbageLimits garbage,
+            int objectPartitionCount,
+            int chunkPartitionCount,
+            IntConsumer sendIdleTick) {
+        this(
+                membership,
+                garbage,
+                objectPartitionCount,
+                chunkPartitionCount,
+                sendIdleTick,
+                EmittedOffsets.NONE);
+    }
+}

@@ -1,0 +1,46 @@
+package io.cyxcloud.placement.runtime;
+
+import org.apache.kafka.streams.processor.Cancellable;
+import org.apache.kafka.streams.processor.PunctuationType;
+import org.apache.kafka.streams.processor.api.ProcessingContext;
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.function.LongPredicate;
+
+/**
+ * A wall-clock punctuator that is scheduled only while it has work. This matters because Kafka
+ * Streams commits a transaction after every punctuation, even one that did nothing. Confined to the
+ * task's thread.
+ */
+public final class OnDemandPunctuator {
+    private final ProcessingContext context;
+    private final Duration interval;
+    private final LongPredicate step;
+    private @Nullable Cancellable schedule;
+
+    /**
+     * Creates an idle punctuator.
+     *
+     * @param step receives the wall-clock time in Unix ms and returns whether more work may remain
+     */
+    public OnDemandPunctuator(ProcessingContext context, Duration interval, LongPredicate step) {
+        this.context = context;
+        this.interval = interval;
+        this.step = step;
+    }
+
+    /** Schedules the punctuator if it is idle. */
+    public void wake() {
+        if (schedule == null) {
+            schedule = context.schedule(interval, PunctuationType.WALL_CLOCK_TIME, this::tick);
+        }
+    }
+
+    private void tick(long nowMs) {
+        if (!step.test(nowMs) && schedule != null) {
+            schedule.cancel();
+            schedule = null;
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.cyxcloud.placement.runtime;
+
+import io.cyxcloud.events.query.AppliedPosition;
+import io.cyxcloud.events.query.MetadataTable;
+import io.cyxcloud.events.query.PartitionDigest;
+import io.cyxcloud.placement.store.DigestFilter;
+import io.cyxcloud.placement.store.DigestScan;
+import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.placement.store.RowsDigest;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Computes digests of an open partition's rows while the fold continues. The fold is blocked for
+ * only one short step at a time. Thread-safe; digests are computed one at a time.
+ */
+public final class PartitionDigester {
+    /** About one millisecond of work, which bounds the delay of a commit. */
+    private static final int ROWS_PER_STEP = 500;
+
+    private final MetadataTable table;
+    private final OpenPartition<?> open;
+    private final Rows rows;
+    private final List<String> sources;
+    private final DigestFilter filter;
+    private final Semaphore permit = new Semaphore(1);
+
+    /**
+     * Creates a digester.
+     *
+     * @param sources the topics that the partition folds, in the order of their position indexes
+     */
+    public PartitionDigester(
+            MetadataTable table,
+            OpenPartition<?> open,
+            Rows rows,
+            List<String> sources,
+            DigestFilter filter) {
+        this.table = table;
+        this.open = open;
+        this.rows = rows;
+        this.sources = sources;
+        this.filter = filter;
+    }
+
+    /**
+     * Returns the digest of the rows as of one instant during this call.
+     *
+     * @param deadlineNs the deadline, as a {@link System#nanoTime} value
+     * @throws NotServedException if the partition was closed
+     */
+    public PartitionDigest take(long deadlineNs) throws InterruptedException, TimeoutException {
+        if (!permit.tryAcquire(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            throw new TimeoutException("another digest is being computed");
+        }
+        try {
+            DigestScan scan = new DigestScan(filter);
+            PartitionDigest result = null;
+            rows.setDigestScan(
+                    scan); // Safe to register here, because the scan has not passed any key yet.
+            while (result == null) {
+                if (System.nanoTime() - deadlineNs > 0) {
+                    throw new TimeoutException("the digest was not computed in time");
+                }
+                result = open.readBetweenCommands(() -> step(scan));
+            }
+            return result;
+        } finally {
+            rows.setDigestScan(null);
+            permit.release();
+        }
+    }
+
+    /** Advances the scan. Returns the digest when the scan is complete, and null before that. */
+    private @Nullable PartitionDigest step(DigestScan scan) {
+        if (!scan.step(rows, ROWS_PER_STEP)) {
+            return null;
+        }
+        List<AppliedPosition> positions = new ArrayList<>();
+        for (int source = 0; source < sources.size(); source++) {
+            positions.add(
+                    new AppliedPosition(
+                            sources.get(source), open.partition(), rows.position(source)));
+        }
+        RowsDigest digest = scan.digest();
+        return new PartitionDigest(
+                table,
+                open.partition(),
+                positions,
+                digest.rowCount(),
+                digest.rowBytes(),
+                digest.value());
+    }
+}

@@ -1,0 +1,24 @@
+package io.cyxcloud.placement.runtime;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.zip.CRC32C;
+
+/**
+ * Identifies one record of a partition. A log that lost its tail has no record at this offset, or
+ * one with another checksum.
+ *
+ * @param checksum CRC-32C of the record's key and value
+ */
+public record RecordAnchor(long offset, int checksum) {
+    public static RecordAnchor of(long offset, byte @Nullable [] key, byte @Nullable [] value) {
+        CRC32C crc = new CRC32C();
+        if (key != null) {
+            crc.update(key);
+        }
+        if (value != null) {
+            crc.update(value);
+        }
+        return new RecordAnchor(offset, (int) crc.getValue());
+    }
+}

@@ -1,0 +1,65 @@
+package io.cyxcloud.placement.service;
+
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.RecordLookup;
+import io.cyxcloud.placement.topology.ServedPartitions;
+
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Releases reads that wait for an offset without a record.
+ *
+ * <p>A linearizable read waits until its partition has applied the offset before the end offset. A
+ * transactional producer leaves offsets that no task ever sees: its markers and aborted records. If
+ * a partition has waiting reads and made no progress between two steps, this class reads the log
+ * after the partition's position and skips the offsets that have no record. Not thread-safe.
+ */
+final class EmptyOffsets implements AutoCloseable {
+    private final ServedPartitions served;
+    private final KafkaAccess kafka;
+    private Map<TopicPartition, Long> waitingAt = Map.of();
+    private @Nullable RecordLookup lookup;
+
+    EmptyOffsets(ServedPartitions served, KafkaAccess kafka) {
+        this.served = served;
+        this.kafka = kafka;
+    }
+
+    /** Blocks for seconds and throws {@code KafkaException} if no broker responds. */
+    void step() {
+        Map<TopicPartition, Long> before = waitingAt;
+        Map<TopicPartition, Long> now = new HashMap<>();
+        waitingAt = now;
+        served.inputs()
+                .forEach((partition, open) -> {
+                    if (open.hasWaiters()) {
+                        long applied = open.applied();
+                        now.put(partition, applied);
+                        if (before.getOrDefault(partition, Long.MIN_VALUE) == applied) {
+                            open.skip(applied, nextRecord(partition, applied + 1) - 1);
+                        }
+                    }
+                });
+    }
+
+    /** Returns the offset of the next committed record, or the end of the committed records. */
+    private long nextRecord(TopicPartition partition, long from) {
+        if (lookup == null) {
+            lookup = new RecordLookup(kafka);
+        }
+        long end = lookup.end(partition);
+        return lookup.first(partition, from, end).map(ConsumerRecord::offset).orElse(end);
+    }
+
+    @Override
+    public void close() {
+        if (lookup != null) {
+            lookup.close();
+        }
+    }
+}

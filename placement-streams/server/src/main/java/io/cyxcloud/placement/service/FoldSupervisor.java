@@ -1,0 +1,237 @@
+package io.cyxcloud.placement.service;
+
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.integrity.IntegrityEvent.LogDiverged;
+import io.cyxcloud.events.integrity.IntegrityState;
+import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.log.IntegrityView;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.integrity.LogMonitor;
+import io.cyxcloud.placement.runtime.LogEvidence;
+
+import org.apache.kafka.streams.CloseOptions;
+import org.apache.kafka.streams.CloseOptions.GroupMembershipOperation;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsMetadata;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Runs the Kafka Streams application for the current generation of the metadata. It monitors the
+ * log and publishes findings, stops the folds during a reconciliation, and restarts them with empty
+ * stores afterwards. This work runs on a dedicated thread. The methods are thread-safe.
+ */
+final class FoldSupervisor implements AutoCloseable {
+    /**
+     * The file in the state directory that records the stores' generation. A missing file means 0.
+     */
+    private static final String GENERATION_FILE = "generation";
+
+    private static final Duration STEP_EVERY = Duration.ofMillis(250);
+    private static final Duration CHECK_EVERY = Duration.ofSeconds(5);
+    private static final Duration STOP_MAX = Duration.ofSeconds(15);
+    private static final Logger LOG = LoggerFactory.getLogger(FoldSupervisor.class);
+
+    private final KafkaAccess kafka;
+    private final EventLog log;
+    private final LogEvidence evidence;
+    private final Path stateDir;
+    private final Supplier<KafkaStreams> newStreams;
+    private final Semaphore wake = new Semaphore(0);
+    private final IntegrityView integrity;
+    private final Thread thread;
+    private volatile @Nullable KafkaStreams streams;
+    private volatile boolean closed;
+
+    // confined to the supervisor thread once it has started
+    private @Nullable LogMonitor monitor;
+    private long generation;
+    private long nextCheckNs;
+    private boolean published;
+    private String lastFailure = "";
+
+    /**
+     * Reads the log's integrity state. Nothing is folded before {@link #start}.
+     *
+     * @param newStreams creates an application that is not yet started
+     */
+    FoldSupervisor(
+            KafkaAccess kafka,
+            EventLog log,
+            LogEvidence evidence,
+            Path stateDir,
+            Supplier<KafkaStreams> newStreams) {
+        this.kafka = kafka;
+        this.log = log;
+        this.evidence = evidence;
+        this.stateDir = stateDir;
+        this.newStreams = newStreams;
+        this.integrity = new IntegrityView(kafka, _ -> wake.release());
+        this.thread = Thread.ofPlatform().daemon().name("fold-supervisor").unstarted(this::run);
+    }
+
+    /** Starts the folds, unless a reconciliation is in progress. */
+    void start() {
+        follow(integrity.state());
+        thread.start();
+    }
+
+    /** Returns the group's assignment; empty while the folds do not run. */
+    Collection<StreamsMetadata> group() {
+        KafkaStreams running = streams;
+        return running != null && running.state().isRunningOrRebalancing()
+                ? running.metadataForAllStreamsClients()
+                : List.of();
+    }
+
+    /** Returns whether the folds are stopped for a reconciliation. */
+    boolean isPaused() {
+        return streams == null;
+    }
+
+    /** Returns the reason why the folds do not run normally; empty if they do. */
+    Optional<String> problem() {
+        KafkaStreams running = streams;
+        if (running == null) {
+            return Optional.of("its folds are paused until 'cyxcloud log reconcile' has finished");
+        }
+        KafkaStreams.State state = running.state();
+        return state == KafkaStreams.State.RUNNING
+                ? Optional.empty()
+                : Optional.of("its folds are " + state);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+        try {
+            thread.join(STOP_MAX.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        stopFolds();
+        integrity.close();
+    }
+
+    private void run() {
+        while (!closed) {
+            try {
+                var _ = wake.tryAcquire(STEP_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+                step();
+            } catch (InterruptedException e) {
+                break;
+            } catch (ExecutionException | RuntimeException e) {
+                String failure = e.getClass().getName();
+                if (!closed && !failure.equals(lastFailure)) {
+                    LOG.warn("Cannot check the integrity of the log; retrying: {}", e.toString());
+                }
+                lastFailure = failure;
+            }
+        }
+        var _ = Thread.interrupted(); // Kafka's clients do not close on an interrupted thread
+        closeMonitor();
+    }
+
+    private void step() throws ExecutionException, InterruptedException {
+        IntegrityState state = integrity.state();
+        follow(state);
+        if (streams == null) {
+            return;
+        }
+        Optional<String> finding = evidence.finding();
+        if (finding.isPresent() && state.isIntact() && !published) {
+            var event = new LogDiverged(generation, finding.get(), System.currentTimeMillis());
+            var _ = log.append(Topics.LOG_INTEGRITY, RecordKeys.ofText("diverged"), event).get();
+            published = true;
+        }
+        if (monitor == null) {
+            monitor = new LogMonitor(kafka, PlacementService.APPLICATION_ID, evidence);
+        }
+        if (System.nanoTime() - nextCheckNs >= 0) {
+            nextCheckNs = System.nanoTime() + CHECK_EVERY.toNanos();
+            monitor.checkAll();
+            lastFailure = "";
+        }
+        monitor.checkOpenedTasks();
+    }
+
+    /** Makes this instance match the cluster's state. */
+    private synchronized void follow(IntegrityState state) {
+        if (streams != null && (state.reconciling() || state.generation() != generation)) {
+            LOG.warn("Stopping the folds for a reconciliation of the log");
+            stopFolds();
+            closeMonitor();
+        }
+        if (streams == null && !state.reconciling() && !closed) {
+            generation = state.generation();
+            published = false;
+            nextCheckNs = System.nanoTime();
+            evidence.reset();
+            Optional.ofNullable(state.finding()).ifPresent(evidence::report);
+            streams = startFolds();
+        }
+        if (state.finding() != null) {
+            evidence.report(
+                    state.finding()); // a finding by another instance suspends deletion here too
+        }
+    }
+
+    private KafkaStreams startFolds() {
+        KafkaStreams created = newStreams.get();
+        Path file = stateDir.resolve(GENERATION_FILE);
+        try {
+            String stored = Files.exists(file) ? Files.readString(file).strip() : "0";
+            if (!stored.equals(String.valueOf(generation))) {
+                LOG.info("Rebuilding the stores from the log for generation {}", generation);
+                created.cleanUp();
+                DurableFiles.createParents(file);
+                DurableFiles.replace(file, generation + "\n");
+            }
+            created.start();
+            return created;
+        } catch (IOException e) {
+            created.close(Duration.ZERO);
+            throw new UncheckedIOException(e);
+        } catch (RuntimeException e) {
+            created.close(Duration.ZERO);
+            throw e;
+        }
+    }
+
+    private synchronized void stopFolds() {
+        KafkaStreams running = streams;
+        // leaving the group spares the other instances the session timeout
+        if (running != null
+                && !running.close(
+                        CloseOptions.timeout(STOP_MAX)
+                                .withGroupMembershipOperation(
+                                        GroupMembershipOperation.LEAVE_GROUP))) {
+            LOG.warn("The stream threads did not stop within {}", STOP_MAX);
+        }
+        streams = null;
+    }
+
+    private void closeMonitor() {
+        if (monitor != null) {
+            monitor.close();
+            monitor = null;
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.cyxcloud.placement.service;
+
+import io.cyxcloud.placement.clock.ClockMonitor;
+import io.cyxcloud.placement.runtime.NotServedException;
+
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** Runs {@link EmptyOffsets} and {@link ClockMonitor} on one thread. Any thread may close it. */
+final class PartitionMonitor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionMonitor.class);
+
+    /** A read behind a transaction marker waits for two steps. */
+    private static final long STEP_MS = 200;
+
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** Starts the thread, which closes {@code offsets} when it ends. */
+    PartitionMonitor(EmptyOffsets offsets, ClockMonitor clocks) {
+        Thread.ofPlatform().daemon().name("partition-monitor").start(() -> run(offsets, clocks));
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+
+    private void run(EmptyOffsets offsets, ClockMonitor clocks) {
+        try (offsets) {
+            while (!closed.await(STEP_MS, TimeUnit.MILLISECONDS)) {
+                attempt(offsets::step);
+                attempt(() -> clocks.step(System.currentTimeMillis()));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void attempt(Runnable step) {
+        try {
+            step.run();
+        } catch (NotServedException | KafkaException e) {
+            LOG.debug("a partition has moved or a broker is unavailable", e);
+        } catch (RuntimeException e) {
+            LOG.warn("a partition check failed and will be retried", e);
+        }
+    }
+}

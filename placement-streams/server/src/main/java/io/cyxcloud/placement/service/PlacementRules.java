@@ -1,0 +1,22 @@
+package io.cyxcloud.placement.service;
+
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.placement.membership.core.MembershipLimits;
+
+import java.time.Duration;
+
+/**
+ * The settings on which the folds base their decisions.
+ *
+ * @param membership the failure detection limits
+ * @param garbage how long unreferenced data is retained
+ * @param lifecycleEvery the interval between scans for objects that lifecycle rules expire
+ */
+public record PlacementRules(
+        MembershipLimits membership, GarbageLimits garbage, Duration lifecycleEvery) {
+    public PlacementRules {
+        if (lifecycleEvery.isNegative() || lifecycleEvery.isZero()) {
+            throw new IllegalArgumentException("lifecycleEvery: expected more than 0");
+        }
+    }
+}

@@ -1,0 +1,266 @@
+package io.cyxcloud.placement.service;
+
+import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.log.RestartBackoff;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.query.MetadataTable;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.MetadataRoute;
+import io.cyxcloud.placement.client.RoutedMetadata;
+import io.cyxcloud.placement.clock.ClockMonitor;
+import io.cyxcloud.placement.integrity.FoldClients;
+import io.cyxcloud.placement.lifecycle.LifecycleSweep;
+import io.cyxcloud.placement.query.KafkaEndOffsets;
+import io.cyxcloud.placement.query.ObservedRoute;
+import io.cyxcloud.placement.query.QueryListener;
+import io.cyxcloud.placement.query.QueryServer;
+import io.cyxcloud.placement.query.QueryService;
+import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.runtime.KafkaEmittedOffsets;
+import io.cyxcloud.placement.topology.PlacementTopology;
+import io.cyxcloud.placement.topology.ServedPartitions;
+
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A placement instance, consisting of the Kafka Streams application that folds the event log and
+ * the query server. Thread-safe.
+ */
+public final class PlacementService implements AutoCloseable {
+    /**
+     * The consumer group id, which is also the prefix of changelog topics and stream thread names.
+     */
+    public static final String APPLICATION_ID = "cyx-placement";
+
+    /** The timeout of calls made through {@link #metadata}. */
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(PlacementService.class);
+
+    private final EventLog log;
+    private final FoldSupervisor folds;
+    private final RestartBackoff backoff = new RestartBackoff("a placement stream thread");
+    private final RestoreProgress restores = new RestoreProgress();
+    private final StreamsOwners owners;
+    private final ServedPartitions served = new ServedPartitions();
+    private final KafkaEndOffsets endOffsets;
+    private final MetadataRoute queries;
+    private final QueryServer server;
+    private final Metadata metadata;
+    private final LifecycleSweep lifecycles;
+    private final PartitionMonitor monitor;
+
+    private PlacementService(
+            PlacementConfig config, KafkaAccess kafka, EventLog log, QueryListener listener) {
+        this.log = log;
+        FoldLimits limits = limits(config.rules(), kafka, log);
+        folds =
+                new FoldSupervisor(
+                        kafka,
+                        log,
+                        served.evidence(),
+                        config.stateDir(),
+                        () -> newStreams(config, kafka, limits));
+        endOffsets = new KafkaEndOffsets(kafka);
+        owners =
+                new StreamsOwners(
+                        folds::group, served, config.endpoint(), endOffsets::timeSinceLastResponse);
+        queries =
+                new ObservedRoute(
+                        new QueryService(
+                                served,
+                                endOffsets,
+                                owners,
+                                partition ->
+                                        appendIdleTick(log, partition)
+                                                .thenApply(LogPosition::offset)),
+                        listener);
+        try {
+            server = new QueryServer(config.endpoint(), config.tls(), queries);
+        } catch (RuntimeException e) {
+            queries.close();
+            folds.close();
+            throw e;
+        }
+        try {
+            folds.start();
+        } catch (RuntimeException e) {
+            server.close();
+            queries.close();
+            folds.close();
+            throw e;
+        }
+        metadata = new RoutedMetadata(queries, CommandLog.of(log), CALL_TIMEOUT);
+        lifecycles =
+                LifecycleSweep.start(
+                        served,
+                        CommandLog.of(log),
+                        System::currentTimeMillis,
+                        config.rules().lifecycleEvery());
+        monitor =
+                new PartitionMonitor(
+                        new EmptyOffsets(served, kafka),
+                        new ClockMonitor(
+                                served, CommandLog.of(log), config.rules().garbage().horizonMs()));
+    }
+
+    /**
+     * Starts the service. The topics must exist.
+     *
+     * @param log used for the commands of {@link #metadata} and for idle ticks; it is not closed
+     *     with the service
+     * @param listener notified of every query
+     */
+    public static PlacementService start(
+            PlacementConfig config, KafkaAccess kafka, EventLog log, QueryListener listener) {
+        return new PlacementService(config, kafka, log, listener);
+    }
+
+    /** Returns an in-process metadata client. */
+    public Metadata metadata() {
+        return metadata;
+    }
+
+    /**
+     * Describes the startup progress. Returns empty once every partition has an owner on some
+     * instance.
+     */
+    public Optional<String> startupProgress() {
+        int partitions = 0;
+        int owned = 0;
+        try {
+            for (MetadataTable table : MetadataTable.values()) {
+                partitions += log.partitionCount(StreamsOwners.input(table));
+                owned += owners.owners(table).size();
+            }
+        } catch (LogUnavailableException e) {
+            return Optional.of("metadata cannot reach the brokers");
+        }
+        if (owned < partitions && folds.isPaused()) {
+            return Optional.of("metadata is paused until 'cyxcloud log reconcile' has finished");
+        }
+        return owned >= partitions
+                ? Optional.empty()
+                : Optional.of(
+                        "%d of %d metadata partitions are ready, %s"
+                                .formatted(owned, partitions, restores.describe()));
+    }
+
+    /** Returns the reason why this instance cannot serve queries normally, or empty if it can. */
+    public Optional<String> problem() {
+        Optional<String> problem = folds.problem();
+        if (problem.isPresent()) {
+            return problem;
+        }
+        Duration silence = endOffsets.timeSinceLastResponse();
+        return silence.compareTo(StreamsOwners.SILENCE_MAX) < 0
+                ? Optional.empty()
+                : Optional.of("no response from any broker for " + silence.toSeconds() + " s");
+    }
+
+    /**
+     * Returns the progress of each locally served partition. Omits partitions whose end offset
+     * cannot be fetched in time.
+     */
+    public List<PartitionProgress> progress(Duration within) {
+        List<CompletableFuture<PartitionProgress>> futures = new ArrayList<>();
+        for (MetadataTable table : MetadataTable.values()) {
+            served.applied(table)
+                    .forEach((partition, applied) ->
+                            futures.add(
+                                    endOffsets
+                                            .endOffset(StreamsOwners.input(table), partition)
+                                            .thenApply(end ->
+                                                    new PartitionProgress(
+                                                            table,
+                                                            partition,
+                                                            applied,
+                                                            Math.max(0, end - 1 - applied)))));
+        }
+        CompletableFuture<Void> all =
+                CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new));
+        var _ =
+                all.completeOnTimeout(null, within.toMillis(), TimeUnit.MILLISECONDS)
+                        .exceptionally(_ -> null)
+                        .join();
+        return futures.stream()
+                .filter(one -> one.state() == Future.State.SUCCESS)
+                .map(CompletableFuture::resultNow)
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        monitor.close();
+        lifecycles.close();
+        server.close();
+        backoff.close();
+        folds.close();
+        metadata.close();
+        queries.close();
+    }
+
+    private KafkaStreams newStreams(PlacementConfig config, KafkaAccess kafka, FoldLimits limits) {
+        FoldClients clients = new FoldClients(APPLICATION_ID, served.evidence());
+        KafkaStreams streams =
+                new KafkaStreams(
+                        PlacementTopology.build(served, limits, clients),
+                        StreamsProperties.of(config, kafka),
+                        clients);
+        streams.setGlobalStateRestoreListener(restores);
+        streams.setUncaughtExceptionHandler(failure -> {
+            backoff.backoff(failure);
+            return StreamThreadExceptionResponse.REPLACE_THREAD;
+        });
+        return streams;
+    }
+
+    private static FoldLimits limits(PlacementRules rules, KafkaAccess kafka, EventLog log) {
+        return new FoldLimits(
+                rules.membership(),
+                rules.garbage(),
+                log.partitionCount(Topics.OBJECT_COMMANDS),
+                log.partitionCount(Topics.PLACEMENTS),
+                partition -> sendIdleTick(log, partition),
+                new KafkaEmittedOffsets(kafka));
+    }
+
+    private static void sendIdleTick(EventLog log, int partition) {
+        var _ =
+                appendIdleTick(log, partition)
+                        .exceptionally(failure -> {
+                            LOG.warn(
+                                    "failed to append an idle tick, so garbage collection is"
+                                        + " delayed: {}",
+                                    failure.toString());
+                            return null;
+                        });
+    }
+
+    private static CompletableFuture<LogPosition> appendIdleTick(EventLog log, int partition) {
+        return log.append(
+                Topics.OBJECT_COMMANDS,
+                partition,
+                RecordKeys.ofText("time"),
+                new IdleTick(new CommandId(UUID.randomUUID())));
+    }
+}

@@ -1,0 +1,92 @@
+package io.cyxcloud.placement.service;
+
+import io.cyxcloud.events.query.MetadataTable;
+import io.cyxcloud.events.query.OwnedPartition;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.query.PartitionOwners;
+import io.cyxcloud.placement.topology.ServedPartitions;
+
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.streams.StreamsMetadata;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Reports partition owners. This instance claims the partitions that it actually serves, not those
+ * assigned to it. Its claims are marked as not current after {@link #SILENCE_MAX} without a broker
+ * response. Other owners come from the Kafka Streams group metadata. Thread-safe.
+ */
+final class StreamsOwners implements PartitionOwners {
+    /**
+     * At most one session timeout, after which other instances may own this instance's partitions.
+     */
+    static final Duration SILENCE_MAX = GroupConfig.SESSION_TIMEOUT_MIN;
+
+    private final Supplier<Collection<StreamsMetadata>> group;
+    private final ServedPartitions served;
+    private final QueryEndpoint self;
+    private final Supplier<Duration> silence;
+
+    /**
+     * Creates an instance.
+     *
+     * @param group supplies the latest known group assignment
+     * @param silence supplies the time since the last broker response
+     */
+    StreamsOwners(
+            Supplier<Collection<StreamsMetadata>> group,
+            ServedPartitions served,
+            QueryEndpoint self,
+            Supplier<Duration> silence) {
+        this.group = group;
+        this.served = served;
+        this.self = self;
+        this.silence = silence;
+    }
+
+    @Override
+    public List<OwnedPartition> owners(MetadataTable table) {
+        Map<Integer, OwnedPartition> owners = new TreeMap<>();
+        String topic = input(table).name();
+        for (StreamsMetadata instance : group.get()) {
+            if (instance.port() > 0 && !isSelf(instance)) {
+                for (TopicPartition partition : instance.topicPartitions()) {
+                    if (partition.topic().equals(topic)) {
+                        owners.put(
+                                partition.partition(),
+                                new OwnedPartition(
+                                        partition.partition(), instance.host(), instance.port()));
+                    }
+                }
+            }
+        }
+        boolean current = silence.get().compareTo(SILENCE_MAX) < 0;
+        served.applied(table)
+                .forEach((partition, applied) ->
+                        owners.put(
+                                partition,
+                                new OwnedPartition(
+                                        partition, self.host(), self.port(), current, applied)));
+        return List.copyOf(owners.values());
+    }
+
+    private boolean isSelf(StreamsMetadata instance) {
+        return instance.host().equals(self.host()) && instance.port() == self.port();
+    }
+
+    static Topic<?> input(MetadataTable table) {
+        return switch (table) {
+            case BUCKETS -> Topics.BUCKET_COMMANDS;
+            case OBJECTS -> Topics.OBJECT_COMMANDS;
+            case CHUNKS -> Topics.PLACEMENTS;
+            case IDENTITY -> Topics.IDENTITY_COMMANDS;
+        };
+    }
+}

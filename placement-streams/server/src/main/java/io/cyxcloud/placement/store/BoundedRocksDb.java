@@ -1,0 +1,100 @@
+package io.cyxcloud.placement.store;
+
+import org.apache.kafka.streams.state.RocksDBConfigSetter;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.Env;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.Priority;
+import org.rocksdb.RocksDB;
+import org.rocksdb.WriteBufferManager;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Configures all RocksDB stores of the process to share one memory budget. Blocks, indexes, filters
+ * and write buffers together stay near {@link #BUDGET_CONFIG}, regardless of the number of
+ * partitions.
+ */
+public final class BoundedRocksDb implements RocksDBConfigSetter {
+    static {
+        RocksDB.loadLibrary();
+        // A compaction occupies a core for about 100 ms, and no request waits for it.
+        Env.getDefault().lowerThreadPoolCPUPriority(Priority.LOW);
+    }
+
+    /**
+     * The Kafka Streams property for the budget in bytes, as a Long. Defaults to {@link
+     * #BUDGET_BYTES_MIN}.
+     */
+    public static final String BUDGET_CONFIG = "cyxcloud.stores.budget.bytes";
+
+    public static final long BUDGET_BYTES_MIN = 48L << 20;
+
+    private static final long WRITE_BUFFERS_BYTES = 16L << 20;
+
+    /** The write buffer limit of one store. The shared limit is the effective one. */
+    private static final long STORE_BUFFER_BYTES = 4L << 20;
+
+    /**
+     * Smaller than RocksDB's default of 1 MiB, with which the arenas of dozens of small stores
+     * would exhaust the budget.
+     */
+    private static final long ARENA_BYTES = 256L << 10;
+
+    static final double FILTER_BITS_PER_KEY = 10;
+
+    /** The fraction of a write buffer used for its Bloom filter: ten bits per 60-byte row. */
+    static final double BUFFER_FILTER_SHARE = 0.02;
+
+    /**
+     * A file's index and filter must fit into one cache shard, or every lookup rereads them.
+     * RocksDB's default of 64 shards would leave only 750 KiB each.
+     */
+    private static final int CACHE_SHARD_BITS = 2;
+
+    /**
+     * Budgets by size in bytes. They are static because Kafka Streams creates one setter per store.
+     */
+    private static final Map<Long, Budget> BUDGETS = new ConcurrentHashMap<>();
+
+    /** A block cache that is also charged for write buffers. */
+    private record Budget(Cache cache, WriteBufferManager buffers) {
+        static Budget of(long bytes) {
+            Cache cache = new LRUCache(bytes, CACHE_SHARD_BITS, false, 0.2);
+            return new Budget(cache, new WriteBufferManager(WRITE_BUFFERS_BYTES, cache));
+        }
+    }
+
+    @Override
+    public void setConfig(String storeName, Options options, Map<String, Object> configs) {
+        long bytes = (Long) configs.getOrDefault(BUDGET_CONFIG, BUDGET_BYTES_MIN);
+        Budget budget = BUDGETS.computeIfAbsent(bytes, Budget::of);
+        BlockBasedTableConfig table = (BlockBasedTableConfig) options.tableFormatConfig();
+        table.setBlockCache(budget.cache);
+        table.setCacheIndexAndFilterBlocks(true);
+        table.setCacheIndexAndFilterBlocksWithHighPriority(true);
+        table.setPinTopLevelIndexAndFilter(true);
+        table.setPinL0FilterAndIndexBlocksInCache(true);
+        table.setFilterPolicy(new BloomFilter(FILTER_BITS_PER_KEY));
+        options.setTableFormatConfig(table);
+        options.setWriteBufferManager(budget.buffers);
+        options.setWriteBufferSize(STORE_BUFFER_BYTES);
+        options.setMaxWriteBufferNumber(2);
+        options.setMemtablePrefixBloomSizeRatio(BUFFER_FILTER_SHARE);
+        options.setMemtableWholeKeyFiltering(true);
+        // Kafka Streams omits the filter for the largest file, where every lookup of a new key
+        // misses.
+        options.setOptimizeFiltersForHits(false);
+        options.setArenaBlockSize(ARENA_BYTES);
+        options.setAllowFAllocate(
+                false); // Preallocating 4 MiB per manifest would use up the reserve on a full disk.
+    }
+
+    /** Does nothing, because the cache and buffers are shared for the life of the process. */
+    @Override
+    public void close(String storeName, Options options) {}
+}

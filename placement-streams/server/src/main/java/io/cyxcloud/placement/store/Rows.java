@@ -1,0 +1,193 @@
+package io.cyxcloud.placement.store;
+
+import io.cyxcloud.events.codec.AvroCodec;
+
+import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.KeyValue;
+import org.apache.kafka.streams.state.KeyValueIterator;
+import org.apache.kafka.streams.state.KeyValueStore;
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
+
+/**
+ * Typed access to the rows in one partition's store. Only the task's thread writes. Any thread may
+ * read within {@link io.cyxcloud.placement.runtime.OpenPartition#read}.
+ */
+public final class Rows {
+    /** Most rows have about 100 bytes, and a few times that when decoded. */
+    private static final int CACHED_ROWS_MAX = 10_000;
+
+    private static final long CACHED_BYTES_MAX = 4 << 20;
+
+    /** A decoded row, empty if the row does not exist, and its encoded size. */
+    private record CachedRow(Optional<Object> row, int bytes) {}
+
+    private final KeyValueStore<Bytes, byte[]> store;
+    private volatile @Nullable DigestScan digestScan;
+    private final Map<Bytes, CachedRow> cache = new ConcurrentHashMap<>();
+    private final AtomicLong cachedBytes = new AtomicLong();
+
+    public Rows(KeyValueStore<Bytes, byte[]> store) {
+        this.store = store;
+    }
+
+    public <T> @Nullable T find(AvroCodec<T> codec, Bytes key) {
+        byte[] row = store.get(key);
+        return row == null ? null : codec.decode(row);
+    }
+
+    /**
+     * Like {@link #find}, but caches the result. Use it for rows that most commands and reads need.
+     * A key must always be read with the same codec.
+     */
+    @SuppressWarnings("unchecked")
+    public // The cached value was decoded by the same codec.
+    <T> @Nullable T findCached(AvroCodec<T> codec, Bytes key) {
+        CachedRow known = cache.get(key);
+        if (known == null) {
+            if (cache.size() >= CACHED_ROWS_MAX || cachedBytes.get() >= CACHED_BYTES_MAX) {
+                return find(codec, key);
+            }
+            // The atomic load ensures that a concurrent writer's invalidation comes after it.
+            known = cache.computeIfAbsent(key, _ -> loadForCache(codec, key));
+        }
+        return (T) known.row().orElse(null);
+    }
+
+    private CachedRow loadForCache(AvroCodec<?> codec, Bytes key) {
+        byte[] row = store.get(key);
+        if (row == null) {
+            return new CachedRow(Optional.empty(), 0);
+        }
+        cachedBytes.addAndGet(row.length);
+        return new CachedRow(Optional.of(codec.decode(row)), row.length);
+    }
+
+    /** Writes a row with an empty value. */
+    public void mark(Bytes key) {
+        write(key, new byte[0]);
+    }
+
+    public <T> void put(AvroCodec<T> codec, Bytes key, T row) {
+        write(key, codec.encode(row));
+    }
+
+    public byte @Nullable [] findBytes(Bytes key) {
+        return store.get(key);
+    }
+
+    public void putBytes(Bytes key, byte[] row) {
+        write(key, row);
+    }
+
+    public void drop(Bytes key) {
+        write(key, null);
+    }
+
+    /** Returns the last applied offset of a source topic, or -1 if there is none. */
+    public long position(int source) {
+        byte[] offset = store.get(StoreKeys.position(source));
+        return offset == null ? -1 : ByteBuffer.wrap(offset).getLong();
+    }
+
+    /** Returns the log time at a source topic's position in Unix ms, or 0 if none is stored. */
+    public long timeMs(int source) {
+        byte[] position = store.get(StoreKeys.position(source));
+        return position == null || position.length < 16 ? 0 : ByteBuffer.wrap(position).getLong(8);
+    }
+
+    public void putPosition(int source, long offset, long timeMs) {
+        write(
+                StoreKeys.position(source),
+                ByteBuffer.allocate(16).putLong(offset).putLong(timeMs).array());
+    }
+
+    public void putPosition(int source, long offset) {
+        write(StoreKeys.position(source), ByteBuffer.allocate(8).putLong(offset).array());
+    }
+
+    /**
+     * Returns the offset of the last command whose events were emitted before this store was
+     * created, or -1 if there is none.
+     */
+    public long emittedUpTo() {
+        byte[] offset = store.get(StoreKeys.emittedUpTo());
+        return offset == null ? -1 : ByteBuffer.wrap(offset).getLong();
+    }
+
+    public void putEmittedUpTo(long offset) {
+        write(StoreKeys.emittedUpTo(), ByteBuffer.allocate(8).putLong(offset).array());
+    }
+
+    /** Registers the digest scan that is notified of row changes. Null unregisters it. */
+    public void setDigestScan(@Nullable DigestScan scan) {
+        digestScan = scan;
+    }
+
+    public boolean isEmpty(Bytes prefix) {
+        boolean[] empty = {true};
+        scan(
+                prefix,
+                StoreKeys.after(prefix),
+                (_, _) -> {
+                    empty[0] = false;
+                    return false;
+                });
+        return empty[0];
+    }
+
+    /**
+     * Visits the rows from {@code from} (inclusive) to {@code end} (exclusive) until the visitor
+     * returns false.
+     */
+    public void scan(Bytes from, Bytes end, BiPredicate<Bytes, byte[]> visitor) {
+        if (from.compareTo(end) >= 0) {
+            return;
+        }
+        try (KeyValueIterator<Bytes, byte[]> rows = store.range(from, end)) {
+            while (rows.hasNext()) {
+                KeyValue<Bytes, byte[]> row = rows.next();
+                if (row.key.compareTo(end) >= 0 || !visitor.test(row.key, row.value)) {
+                    return;
+                }
+            }
+        }
+    }
+
+    /** Like {@link #scan}, but in descending key order. */
+    public void scanBackward(Bytes from, Bytes end, BiPredicate<Bytes, byte[]> visitor) {
+        if (from.compareTo(end) >= 0) {
+            return;
+        }
+        try (KeyValueIterator<Bytes, byte[]> rows = store.reverseRange(from, end)) {
+            while (rows.hasNext()) {
+                KeyValue<Bytes, byte[]> row = rows.next();
+                if (row.key.compareTo(end) < 0 && !visitor.test(row.key, row.value)) {
+                    return;
+                }
+            }
+        }
+    }
+
+    private void write(Bytes key, byte @Nullable [] row) {
+        DigestScan active = digestScan;
+        if (active != null && active.hasPassed(key)) {
+            active.onRowChanged(key, store.get(key), row);
+        }
+        if (row == null) {
+            store.delete(key);
+        } else {
+            store.put(key, row);
+        }
+        CachedRow outdated = cache.remove(key);
+        if (outdated != null) {
+            cachedBytes.addAndGet(-outdated.bytes());
+        }
+    }
+}

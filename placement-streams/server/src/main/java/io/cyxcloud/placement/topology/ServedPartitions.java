@@ -1,0 +1,212 @@
+package io.cyxcloud.placement.topology;
+
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.identity.IdentityReply;
+import io.cyxcloud.events.query.BucketReply;
+import io.cyxcloud.events.query.MetadataTable;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.bucket.BucketView;
+import io.cyxcloud.placement.chunk.ChunkView;
+import io.cyxcloud.placement.chunk.core.UnavailableNodes;
+import io.cyxcloud.placement.identity.IdentityView;
+import io.cyxcloud.placement.object.ObjectScan;
+import io.cyxcloud.placement.object.ObjectView;
+import io.cyxcloud.placement.runtime.LogEvidence;
+import io.cyxcloud.placement.runtime.NotServedException;
+import io.cyxcloud.placement.runtime.OpenPartition;
+import io.cyxcloud.placement.runtime.PartitionDigester;
+import io.cyxcloud.placement.store.Rows;
+
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/**
+ * A registry of the partitions that this process currently serves, by table. Stream tasks open and
+ * close partitions, and queries look them up. Thread-safe.
+ */
+public final class ServedPartitions {
+    private static final AvroCodec<BucketReply> BUCKET_REPLY = AvroCodec.strict(BucketReply.class);
+    private static final AvroCodec<ObjectReply> OBJECT_REPLY = AvroCodec.strict(ObjectReply.class);
+    private static final AvroCodec<IdentityReply> IDENTITY_REPLY =
+            AvroCodec.strict(IdentityReply.class);
+
+    private final Map<Integer, BucketView> buckets = new ConcurrentHashMap<>();
+    private final Map<Integer, ObjectView> objects = new ConcurrentHashMap<>();
+    private final Map<Integer, ChunkView> chunks = new ConcurrentHashMap<>();
+    private final Map<Integer, IdentityView> identities = new ConcurrentHashMap<>();
+    private final LogEvidence evidence = new LogEvidence();
+
+    /** Returns the evidence that the tasks have collected about the log. */
+    public LogEvidence evidence() {
+        return evidence;
+    }
+
+    /**
+     * Returns a bucket partition, or throws {@link NotServedException} if it is not served here.
+     */
+    public BucketView bucket(int partition) {
+        return served(buckets.get(partition), partition);
+    }
+
+    /**
+     * Returns an object partition, or throws {@link NotServedException} if it is not served here.
+     */
+    public ObjectView object(int partition) {
+        return served(objects.get(partition), partition);
+    }
+
+    /** Returns a chunk partition, or throws {@link NotServedException} if it is not served here. */
+    public ChunkView chunk(int partition) {
+        return served(chunks.get(partition), partition);
+    }
+
+    /**
+     * Returns an identity partition, or throws {@link NotServedException} if it is not served here.
+     */
+    public IdentityView identity(int partition) {
+        return served(identities.get(partition), partition);
+    }
+
+    /**
+     * Returns a partition's digester, or throws {@link NotServedException} if it is not served
+     * here.
+     */
+    public PartitionDigester digests(MetadataTable table, int partition) {
+        return switch (table) {
+            case BUCKETS -> bucket(partition).digests();
+            case OBJECTS -> object(partition).digests();
+            case CHUNKS -> chunk(partition).digests();
+            case IDENTITY -> identity(partition).digests();
+        };
+    }
+
+    /**
+     * Returns a partition of any table, or throws {@link NotServedException} if it is not served
+     * here.
+     */
+    public OpenPartition<?> open(MetadataTable table, int partition) {
+        return switch (table) {
+            case BUCKETS -> bucket(partition).open();
+            case OBJECTS -> object(partition).open();
+            case CHUNKS -> chunk(partition).open();
+            case IDENTITY -> identity(partition).open();
+        };
+    }
+
+    /** Returns every input partition that reads can wait for, with its position. */
+    public Map<TopicPartition, OpenPartition<?>> inputs() {
+        Map<TopicPartition, OpenPartition<?>> inputs = new HashMap<>();
+        BiConsumer<Topic<?>, OpenPartition<?>> add =
+                (topic, open) ->
+                        inputs.put(new TopicPartition(topic.name(), open.partition()), open);
+        buckets.values().forEach(view -> add.accept(Topics.BUCKET_COMMANDS, view.open()));
+        objects.values().forEach(view -> add.accept(Topics.OBJECT_COMMANDS, view.open()));
+        identities.values().forEach(view -> add.accept(Topics.IDENTITY_COMMANDS, view.open()));
+        chunks.values().forEach(view -> add.accept(Topics.PLACEMENTS, view.open()));
+        chunks.values().forEach(view -> add.accept(Topics.SHARD_EVENTS, view.shardEvents()));
+        return inputs;
+    }
+
+    /** Returns the last applied offset of each served partition of a table. */
+    public Map<Integer, Long> applied(MetadataTable table) {
+        Map<Integer, Long> applied = new TreeMap<>();
+        switch (table) {
+            case BUCKETS -> buckets.forEach((p, view) -> applied.put(p, view.open().applied()));
+            case OBJECTS -> objects.forEach((p, view) -> applied.put(p, view.open().applied()));
+            case CHUNKS -> chunks.forEach((p, view) -> applied.put(p, view.open().applied()));
+            case IDENTITY -> identities.forEach((p, view) -> applied.put(p, view.open().applied()));
+        }
+        return applied;
+    }
+
+    public BucketView openBuckets(int partition, Rows rows) {
+        BucketView view =
+                new BucketView(
+                        new OpenPartition<>(partition, rows.position(0), BUCKET_REPLY), rows);
+        buckets.put(partition, view);
+        return view;
+    }
+
+    public ObjectView openObjects(int partition, Rows rows, long horizonMs) {
+        return openObjects(partition, rows, horizonMs, ObjectScan.ROWS_AS_OF_MAX);
+    }
+
+    /**
+     * Opens an object partition.
+     *
+     * @param rowsAsOfMax the number of rows that an as-of listing examines before it returns a
+     *     partial page
+     */
+    public ObjectView openObjects(int partition, Rows rows, long horizonMs, int rowsAsOfMax) {
+        ObjectView view =
+                new ObjectView(
+                        new OpenPartition<>(partition, rows.position(0), OBJECT_REPLY),
+                        rows,
+                        horizonMs,
+                        rowsAsOfMax);
+        objects.put(partition, view);
+        return view;
+    }
+
+    public IdentityView openIdentity(int partition, Rows rows) {
+        IdentityView view =
+                new IdentityView(
+                        new OpenPartition<>(partition, rows.position(0), IDENTITY_REPLY), rows);
+        identities.put(partition, view);
+        return view;
+    }
+
+    /**
+     * Opens a chunk partition.
+     *
+     * @param unavailable supplies the down and draining nodes; called from any thread
+     */
+    public ChunkView openChunks(int partition, Rows rows, Supplier<UnavailableNodes> unavailable) {
+        ChunkView view =
+                new ChunkView(
+                        new OpenPartition<>(partition, rows.position(0), null),
+                        new OpenPartition<>(partition, rows.position(1), null),
+                        rows,
+                        unavailable);
+        chunks.put(partition, view);
+        return view;
+    }
+
+    /** Closes and unregisters only this view, because a newer one may have been opened since. */
+    public void close(BucketView view) {
+        buckets.remove(view.open().partition(), view);
+        view.open().close();
+    }
+
+    public void close(ObjectView view) {
+        objects.remove(view.open().partition(), view);
+        view.open().close();
+    }
+
+    public void close(ChunkView view) {
+        chunks.remove(view.open().partition(), view);
+        view.shardEvents().close();
+        view.open().close();
+    }
+
+    public void close(IdentityView view) {
+        identities.remove(view.open().partition(), view);
+        view.open().close();
+    }
+
+    private static <T> T served(@Nullable T view, int partition) {
+        if (view == null) {
+            throw new NotServedException(partition);
+        }
+        return view;
+    }
+}

@@ -1,0 +1,119 @@
+package io.cyxcloud.placement.chunk.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.chunk.ShardState;
+import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.events.state.ChunkRow;
+import io.cyxcloud.events.state.ChunkShape;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.RedundancyScheme;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+class ChunkTallyTest {
+    private static final RedundancyScheme SCHEME = RedundancyScheme.RS_4_2;
+    private static final ChunkShape SHAPE = new ChunkShape("COMPACT", SCHEME, 1, 1_000, 250, 0);
+    private static final int QUORUM = SCHEME.writeQuorum();
+
+    private final long seed = Long.getLong("seed", System.nanoTime());
+
+    @Test
+    void countsChunksByAvailableShards() {
+        ChunkTally tally = new ChunkTally();
+        tally.add(row(6, QUORUM, 6), UnavailableNodes.NONE);
+        tally.add(row(6, QUORUM, 6), UnavailableNodes.NONE);
+        tally.add(row(5, QUORUM, 6), UnavailableNodes.NONE);
+        tally.add(row(4, QUORUM, 6), UnavailableNodes.NONE);
+        tally.add(row(3, QUORUM, 6), UnavailableNodes.NONE);
+        assertThat(tally.counts())
+                .containsExactly(
+                        count(6, 2, false, 2),
+                        count(5, 1, false, 1),
+                        count(4, 0, false, 1),
+                        count(3, -1, false, 1));
+    }
+
+    @Test
+    void inFlightShardsAreNotMissing() {
+        ChunkTally tally = new ChunkTally();
+        tally.add(row(5, QUORUM, 5), UnavailableNodes.NONE); // no event for the sixth shard yet
+        tally.add(row(2, 2, 2), UnavailableNodes.NONE); // before the quorum
+        assertThat(tally.counts()).containsExactly(count(5, 1, true, 1), count(2, -1, true, 1));
+    }
+
+    @Test
+    void unreportedShardsOfOverdueChunkAreMissing() {
+        ChunkTally tally = new ChunkTally();
+        tally.add(row(5, QUORUM, 5).withOverdue(true), UnavailableNodes.NONE);
+        assertThat(tally.counts()).containsExactly(count(5, 1, false, 1));
+    }
+
+    @Test
+    void shardsOfNodesThatAreDownDoNotCount() {
+        ChunkTally tally = new ChunkTally();
+        tally.add(row(6, QUORUM, 6), UnavailableNodes.down(Set.of(node(0), node(5))));
+        assertThat(tally.counts()).containsExactly(count(4, 0, false, 1));
+    }
+
+    @Test
+    void ignoresUnplacedAndReleasedChunks() {
+        ChunkTally tally = new ChunkTally();
+        tally.add(ChunkRow.EMPTY, UnavailableNodes.NONE);
+        tally.add(new ChunkRow(SHAPE, List.of(), 6, true, null, false), UnavailableNodes.NONE);
+        assertThat(tally.counts()).isEmpty();
+    }
+
+    /** Each chunk appears in exactly one count, and the number of counts is bounded. */
+    @Test
+    void everyChunkIsCountedOnce() {
+        Random random = new Random(seed);
+        ChunkTally tally = new ChunkTally();
+        int chunks = 5_000;
+        for (int i = 0; i < chunks; i++) {
+            int reported = random.nextInt(7);
+            int available = random.nextInt(reported + 1);
+            tally.add(
+                    row(available, random.nextInt(7), reported).withOverdue(random.nextBoolean()),
+                    UnavailableNodes.down(Set.of(node(random.nextInt(9)))));
+        }
+        List<ChunkCount> counts = tally.counts();
+        assertThat(counts.stream().mapToLong(ChunkCount::chunkCount).sum())
+                .as("-Dseed=%d", seed)
+                .isEqualTo(chunks);
+        assertThat(counts).hasSizeLessThanOrEqualTo(2 * (SCHEME.totalShards() + 1));
+        assertThat(counts)
+                .allMatch(count -> count.dataBytes() == count.chunkCount() * SHAPE.lengthBytes())
+                .allMatch(count ->
+                        count.lossesSurvived()
+                                == Math.max(-1, count.availableCount() - SCHEME.dataShards()));
+    }
+
+    /**
+     * Returns a row in which the first argument's number of shards is stored and the other reported
+     * shards are lost.
+     */
+    private static ChunkRow row(int available, int storedMax, int reported) {
+        List<ShardHolder> holders = new ArrayList<>();
+        for (int i = 0; i < reported; i++) {
+            holders.add(
+                    new ShardHolder(
+                            i, node(i), true, i < available ? ShardState.STORED : ShardState.GONE));
+        }
+        return new ChunkRow(SHAPE, holders, storedMax, false, null, false);
+    }
+
+    private static NodeId node(int number) {
+        return new NodeId("n" + number);
+    }
+
+    private static ChunkCount count(int available, int survived, boolean settling, long chunks) {
+        return new ChunkCount("COMPACT", 6, available, survived, settling, chunks, 1_000 * chunks);
+    }
+}

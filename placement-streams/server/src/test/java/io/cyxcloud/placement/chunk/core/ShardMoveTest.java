@@ -1,0 +1,217 @@
+package io.cyxcloud.placement.chunk.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.chunk.ChunkEvent;
+import io.cyxcloud.events.chunk.ChunkEvent.ShardsDraining;
+import io.cyxcloud.events.chunk.PlacementEvent;
+import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
+import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
+import io.cyxcloud.events.chunk.ShardEvent;
+import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
+import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
+import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
+import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
+import io.cyxcloud.events.state.ChunkRow;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.object.core.Given;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** Verifies that a move retires the old copy only after the new copy is stored. */
+class ShardMoveTest {
+    private static final ChunkId CHUNK = new ChunkId(new StreamId(Given.id(5)), 3);
+
+    private ChunkRow row = ChunkRow.EMPTY;
+    private UnavailableNodes unavailable = UnavailableNodes.NONE;
+
+    static NodeId node(int number) {
+        return new NodeId("n" + number);
+    }
+
+    static ShardMoveRequested ordered(int index, int from, int to) {
+        return new ShardMoveRequested(new ShardId(CHUNK, index), node(from), node(to), "test", 4);
+    }
+
+    static ShardRetired retired(int index, int node) {
+        return new ShardRetired(new ShardId(CHUNK, index), node(node), 5);
+    }
+
+    private static ShardStored stored(int index, int node) {
+        return new ShardStored(new ShardId(CHUNK, index), node(node), 100, Bytes.EMPTY, 2);
+    }
+
+    private static ShardMissing missing(int index, int node) {
+        return new ShardMissing(new ShardId(CHUNK, index), node(node), "gateway", 3);
+    }
+
+    private static ShardDeleted deleted(int index, int node) {
+        return new ShardDeleted(new ShardId(CHUNK, index), node(node), 6);
+    }
+
+    /** Stores six shards on nodes 0 to 5. */
+    @BeforeEach
+    void complete() {
+        List<NodeId> nodes = IntStream.range(0, 6).mapToObj(ShardMoveTest::node).toList();
+        var _ =
+                when(
+                        new ChunkPlaced(
+                                CHUNK, "COMPACT", RedundancyScheme.RS_4_2, 1, 400, 100, nodes, 1));
+        IntStream.range(0, 6).forEach(i -> when(stored(i, i)));
+    }
+
+    private List<ChunkEvent> when(Object event) {
+        return transitionTo(
+                event instanceof PlacementEvent placement
+                        ? ChunkFold.apply(row, placement)
+                        : ChunkFold.apply(row, (ShardEvent) event));
+    }
+
+    private List<ChunkEvent> whenUnavailable(UnavailableNodes now) {
+        unavailable = now;
+        return transitionTo(row);
+    }
+
+    private List<ChunkEvent> transitionTo(ChunkRow after) {
+        ChunkTransition transition = ChunkTransition.of(CHUNK, row, after, unavailable);
+        row = transition.row();
+        return transition.events();
+    }
+
+    /** Returns the shard index and node of each surplus copy. */
+    private List<String> surplusCopies() {
+        return ChunkHealthEvaluator.surplusCopies(row, unavailable).stream()
+                .map(copy -> copy.index() + " on " + copy.node())
+                .toList();
+    }
+
+    private static void assertLeaving(List<ChunkEvent> events, Integer... indexes) {
+        assertThat(events)
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        ShardsDraining.class,
+                        event -> assertThat(event.draining()).containsExactly(indexes));
+    }
+
+    @Test
+    void shardIsCopiedThenRetiredThenDeleted() {
+        assertLeaving(when(ordered(2, 2, 7)), 2);
+        assertThat(surplusCopies()).as("nothing is copied yet").isEmpty();
+        assertThat(when(retired(2, 2))).as("too early: no effect").isEmpty();
+        assertThat(ChunkHealthEvaluator.health(row, unavailable).availableCount()).isEqualTo(6);
+
+        assertLeaving(when(stored(2, 7)));
+        assertThat(surplusCopies()).containsExactly("2 on n2");
+        assertThat(when(retired(2, 2))).isEmpty();
+        assertThat(surplusCopies()).as("retired only once").isEmpty();
+        assertThat(ChunkHealthEvaluator.locate(CHUNK, row, unavailable).orElseThrow().shards())
+                .as("readers do not see the retired copy")
+                .hasSize(6)
+                .noneMatch(shard -> shard.node().equals(node(2)));
+        assertThat(row.holders()).filteredOn(holder -> holder.retired()).hasSize(1);
+
+        assertThat(when(deleted(2, 2))).isEmpty();
+        assertThat(row.holders()).noneMatch(holder -> holder.retired());
+        assertThat(ChunkHealthEvaluator.health(row, unavailable).availableCount()).isEqualTo(6);
+    }
+
+    @Test
+    void aRetiredCopyDoesNotCountWhenTheOtherIsLost() {
+        var _ = when(ordered(2, 2, 7));
+        var _ = when(stored(2, 7));
+        var _ = when(retired(2, 2));
+        assertThat(when(missing(2, 7))).isNotEmpty();
+        assertThat(ChunkHealthEvaluator.health(row, unavailable).missing()).containsExactly(2);
+        assertThat(when(stored(2, 2))).as("the node acknowledges the shard again").isNotEmpty();
+        assertThat(ChunkHealthEvaluator.health(row, unavailable).availableCount()).isEqualTo(6);
+    }
+
+    @Test
+    void oldCopyIsKeptUntilChunkIsFullyRedundant() {
+        var _ = when(ordered(2, 2, 7));
+        var _ = when(missing(0, 0));
+        var _ = when(stored(2, 7));
+        assertThat(surplusCopies()).isEmpty();
+        var _ = when(stored(0, 8));
+        assertThat(surplusCopies()).containsExactly("2 on n2");
+        var _ = whenUnavailable(UnavailableNodes.down(Set.of(node(4))));
+        assertThat(surplusCopies()).isEmpty();
+    }
+
+    @Test
+    void moveWaitsWhileTargetIsDownOrDraining() {
+        assertLeaving(when(ordered(2, 2, 7)), 2);
+        assertLeaving(whenUnavailable(UnavailableNodes.down(Set.of(node(7)))));
+        assertLeaving(whenUnavailable(UnavailableNodes.NONE), 2);
+        assertLeaving(whenUnavailable(new UnavailableNodes(Set.of(), Set.of(node(7)))));
+        assertThat(when(ordered(2, 7, 2))).as("moved back").isEmpty();
+        assertThat(whenUnavailable(UnavailableNodes.NONE)).isEmpty();
+        assertThat(surplusCopies()).isEmpty();
+    }
+
+    @Test
+    void copyOnAnotherNodeAlsoCompletesMove() {
+        var _ = when(ordered(2, 2, 7));
+        assertLeaving(when(stored(2, 8)));
+        assertThat(surplusCopies()).containsExactly("2 on n2");
+    }
+
+    @Test
+    void aDrainingNodeKeepsItsCopy() {
+        var _ = when(ordered(2, 2, 7));
+        var _ = whenUnavailable(new UnavailableNodes(Set.of(), Set.of(node(2))));
+        var _ = when(stored(2, 7));
+        assertThat(surplusCopies()).isEmpty();
+        var _ = whenUnavailable(UnavailableNodes.NONE);
+        assertThat(surplusCopies()).containsExactly("2 on n2");
+    }
+
+    @Test
+    void returningNodeDropsShardRebuiltElsewhere() {
+        var _ = whenUnavailable(UnavailableNodes.down(Set.of(node(1), node(3))));
+        var _ = when(stored(1, 8));
+        assertThat(surplusCopies()).as("away").isEmpty();
+        var _ = whenUnavailable(UnavailableNodes.NONE);
+        assertThat(surplusCopies()).containsExactly("1 on n1");
+    }
+
+    @Test
+    void returnedCopyIsSurplusOnceChunkIsFullyRedundant() {
+        var _ = whenUnavailable(UnavailableNodes.down(Set.of(node(1), node(3))));
+        var _ = when(stored(1, 8));
+        var _ = whenUnavailable(UnavailableNodes.down(Set.of(node(3))));
+        assertThat(surplusCopies()).as("a shard is missing").isEmpty();
+        var _ = when(stored(3, 7));
+        assertThat(surplusCopies()).containsExactly("1 on n1");
+    }
+
+    @Test
+    void drainingShardsAreEmittedAgainAfterRetiredCopyIsDeleted() {
+        var _ = when(stored(1, 7));
+        var _ = when(retired(1, 7));
+        assertLeaving(whenUnavailable(new UnavailableNodes(Set.of(), Set.of(node(3)))), 3);
+        assertLeaving(when(deleted(1, 7)), 3);
+    }
+
+    @Test
+    void lastCopyIsNeverRetired() {
+        var _ = when(stored(1, 7));
+        var _ = when(stored(1, 8));
+        assertThat(surplusCopies()).containsExactlyInAnyOrder("1 on n1", "1 on n8");
+        var _ = when(retired(1, 1));
+        var _ = when(retired(1, 8));
+        var _ = when(retired(1, 7)); // a retirement based on stale state
+        assertThat(surplusCopies()).isEmpty();
+        assertThat(ChunkHealthEvaluator.health(row, unavailable).availableCount()).isEqualTo(6);
+    }
+}

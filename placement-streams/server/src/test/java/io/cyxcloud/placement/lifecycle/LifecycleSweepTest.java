@@ -1,0 +1,97 @@
+package io.cyxcloud.placement.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
+import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
+import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.bucket.Lifecycle;
+import io.cyxcloud.events.bucket.LifecycleFilter;
+import io.cyxcloud.events.bucket.LifecycleRule;
+import io.cyxcloud.events.bucket.LifecycleRule.OnDate;
+import io.cyxcloud.events.bucket.TransitionMinimum;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.query.ListQuery;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.client.LifecycleDocument;
+import io.cyxcloud.placement.client.RoutedMetadata;
+import io.cyxcloud.placement.model.SimulatedPlacement;
+import io.cyxcloud.placement.object.core.Given;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+
+class LifecycleSweepTest {
+    private static final int OBJECTS = 700; // more than one scan step returns
+
+    private final SimulatedPlacement placement = new SimulatedPlacement(2);
+
+    @Test
+    void expiresDueObjectsInEveryPartitionInBackground() {
+        try (RoutedMetadata metadata =
+                new RoutedMetadata(placement.queries(), placement, Duration.ofSeconds(10))) {
+            var _ =
+                    metadata.execute(
+                            new CreateBucket(command(), "b", Given.BUCKET, "me", "", 1, false));
+            for (int i = 0; i < OBJECTS; i++) {
+                String key = (i % 2 == 0 ? "gone/" : "kept/") + i;
+                var _ =
+                        metadata.execute(
+                                new CommitObject(
+                                        command(),
+                                        Given.BUCKET,
+                                        key,
+                                        Given.version(i, 1),
+                                        new Always()));
+            }
+            try (LifecycleSweep _ =
+                    LifecycleSweep.start(
+                            placement.served(),
+                            placement,
+                            System::currentTimeMillis,
+                            Duration.ofMillis(10))) {
+                var _ = metadata.execute(lifecycle());
+                ListQuery all = new ListQuery(Given.BUCKET, "", "", "", 1_000);
+                await().atMost(Duration.ofSeconds(30))
+                        .until(() -> metadata.list(all).entries().size() <= OBJECTS / 2);
+                assertThat(metadata.list(all).entries())
+                        .hasSize(OBJECTS / 2)
+                        .allMatch(object -> object.key().startsWith("kept/"));
+            }
+        }
+    }
+
+    private static ConfigureBucket lifecycle() {
+        LifecycleRule rule =
+                new LifecycleRule(
+                        "r",
+                        true,
+                        LifecycleFilter.ofPrefix("gone/"),
+                        false,
+                        new OnDate(0),
+                        0,
+                        0,
+                        0);
+        Lifecycle lifecycle =
+                new Lifecycle(
+                        List.of(rule),
+                        TransitionMinimum.ALL_STORAGE_CLASSES_128K,
+                        Lifecycle.DAY_MS);
+        return new ConfigureBucket(
+                command(),
+                "b",
+                BucketSetting.LIFECYCLE,
+                LifecycleDocument.of(lifecycle),
+                1,
+                Given.BUCKET);
+    }
+
+    private static CommandId command() {
+        return new CommandId(UUID.randomUUID());
+    }
+}

@@ -1,0 +1,203 @@
+package io.cyxcloud.placement.membership.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.node.MembershipCommand.ReportUnreachable;
+import io.cyxcloud.events.node.NodeEvent;
+import io.cyxcloud.events.node.NodeEvent.NodeDegraded;
+import io.cyxcloud.events.node.NodeEvent.NodeFailed;
+import io.cyxcloud.events.node.NodeEvent.NodeReturned;
+import io.cyxcloud.events.node.NodeEvent.NodeSuspected;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeLocation;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** Tests how quickly node problems are detected, and that harmless conditions are ignored. */
+class FailureDetectionTest {
+    private static final int NODES = 14;
+    private static final long USUAL_US = 8_000;
+    private static final long TICK_MS = 250;
+
+    private final Map<Integer, Long> writeUs = new HashMap<>();
+    private final Map<Integer, String> selfReportedReasons = new HashMap<>();
+    private final Map<Integer, Long> startedMs = new HashMap<>();
+    private final Set<Integer> silent = new HashSet<>();
+    private final Map<String, Set<Integer>> unreachableByReporter = new HashMap<>();
+    private MembershipDecider membership =
+            new MembershipDecider(ClusterMap.EMPTY, MembershipLimits.DEFAULT, 1);
+    private long heartbeatIntervalMs = 1_000;
+    private long nowMs = 1_000_000;
+
+    private static NodeId id(int number) {
+        return new NodeId("n%02d".formatted(number));
+    }
+
+    private Heartbeat heartbeat(int number) {
+        return new Heartbeat(
+                id(number),
+                new NodeLocation("dc" + number % 4, "r"),
+                new NodeEndpoint("localhost", 9000 + number),
+                1L << 40,
+                0,
+                0,
+                startedMs.getOrDefault(number, 5L),
+                1,
+                selfReportedReasons.getOrDefault(number, ""),
+                "test",
+                0,
+                "",
+                0,
+                writeUs.getOrDefault(number, USUAL_US),
+                0,
+                0);
+    }
+
+    private List<NodeEvent> run(long durationMs) {
+        List<NodeEvent> events = new ArrayList<>();
+        for (long endMs = nowMs + durationMs; nowMs < endMs; nowMs += TICK_MS) {
+            if (nowMs % 1_000 == 0) {
+                unreachableByReporter.forEach((reporter, nodes) ->
+                        nodes.forEach(node ->
+                                membership.onReport(
+                                        new ReportUnreachable(id(node), reporter, nowMs), nowMs)));
+            }
+            IntStream.range(0, NODES)
+                    .filter(i ->
+                            !silent.contains(i) && (nowMs + i * TICK_MS) % heartbeatIntervalMs == 0)
+                    .forEach(i -> events.addAll(membership.onHeartbeat(heartbeat(i), nowMs)));
+            events.addAll(membership.tick(nowMs));
+        }
+        return events;
+    }
+
+    /** Runs until the first event of the given type and returns the elapsed time. */
+    private long msUntil(Class<? extends NodeEvent> type) {
+        long beginMs = nowMs;
+        while (run(TICK_MS).stream().noneMatch(type::isInstance)) {
+            assertThat(nowMs - beginMs).as("until %s", type).isLessThan(60_000);
+        }
+        return nowMs - beginMs;
+    }
+
+    @Test
+    void detectsSelfReportedProblemOnNextHeartbeat() {
+        var _ = run(3_000);
+        selfReportedReasons.put(3, "disk full: 0 bytes left");
+        assertThat(msUntil(NodeDegraded.class)).isLessThanOrEqualTo(1_000);
+    }
+
+    @Test
+    void detectsSlowNodeWithinFiveSecondsAndRestoresItWhenFast() {
+        var _ = run(3_000);
+        writeUs.put(3, 900_000L);
+        assertThat(msUntil(NodeDegraded.class)).isBetween(2_000L, 5_000L);
+        assertThat(membership.map().healthyCount()).isEqualTo(NODES - 1);
+        assertThat(run(10_000)).isEmpty();
+        writeUs.put(3, USUAL_US);
+        assertThat(msUntil(NodeReturned.class)).isLessThanOrEqualTo(5_000);
+    }
+
+    @Test
+    void retriesIdleSlowNode() {
+        var _ = run(3_000);
+        writeUs.put(3, 900_000L);
+        assertThat(msUntil(NodeDegraded.class)).isLessThan(10_000);
+        writeUs.put(3, 0L);
+        assertThat(run(50_000)).isEmpty();
+        assertThat(msUntil(NodeReturned.class)).isLessThan(15_000);
+    }
+
+    @Test
+    void ignoresLatencySpikeAndClusterWideLoad() {
+        var _ = run(3_000);
+        writeUs.put(3, 900_000L);
+        assertThat(run(2_000)).isEmpty();
+        writeUs.put(3, USUAL_US);
+        assertThat(run(5_000)).isEmpty();
+        IntStream.range(0, NODES).forEach(i -> writeUs.put(i, 700_000L + i * 100_000L));
+        assertThat(run(20_000)).isEmpty();
+    }
+
+    @Test
+    void marksAtMostOneInEightNodesSlow() {
+        var _ = run(3_000);
+        IntStream.range(0, 5).forEach(i -> writeUs.put(i, 900_000L));
+        assertThat(run(20_000)).hasSizeLessThanOrEqualTo(1);
+    }
+
+    @Test
+    void detectsUnreachableNodeWithinFourSeconds() {
+        var _ = run(3_000);
+        unreachableByReporter.put("gateway 1", Set.of(3));
+        assertThat(msUntil(NodeDegraded.class)).isBetween(2_000L, 4_000L);
+        unreachableByReporter.clear();
+        assertThat(msUntil(NodeReturned.class)).isLessThanOrEqualTo(6_000);
+        unreachableByReporter.put("gateway 1", Set.of(3));
+        unreachableByReporter.put("repair 2", Set.of(3));
+        assertThat(msUntil(NodeDegraded.class)).as("two reporters").isLessThanOrEqualTo(2_000);
+    }
+
+    @Test
+    void discardsReportsFromBeforeNodeRestart() {
+        var _ = run(3_000);
+        silent.add(3);
+        unreachableByReporter.put("gateway 1", Set.of(3));
+        unreachableByReporter.put("repair 2", Set.of(3));
+        assertThat(run(3_000)).isEmpty();
+        silent.clear();
+        unreachableByReporter.clear();
+        startedMs.put(3, nowMs);
+        assertThat(run(10_000)).isEmpty();
+    }
+
+    @Test
+    void ignoresIsolatedReporter() {
+        var _ = run(3_000);
+        unreachableByReporter.put("gateway 1", Set.of(0, 1, 2, 3, 4, 5));
+        assertThat(run(20_000)).isEmpty();
+        unreachableByReporter.put("gateway 2", Set.of(5));
+        assertThat(run(20_000))
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        NodeDegraded.class,
+                        degraded -> {
+                            assertThat(degraded.node()).isEqualTo(id(5));
+                            assertThat(degraded.reason()).contains("gateway 2");
+                        });
+    }
+
+    @Test
+    void failsSilentNodeInTenSecondsOrThreeWithFastProfile() {
+        var _ = run(3_000);
+        silent.add(3);
+        assertThat(msUntil(NodeFailed.class)).isLessThan(10_000);
+
+        membership = new MembershipDecider(ClusterMap.EMPTY, MembershipLimits.FAST, 1);
+        heartbeatIntervalMs = 250;
+        silent.clear();
+        var _ = run(3_000);
+        silent.add(3);
+        assertThat(msUntil(NodeFailed.class)).isLessThan(3_000);
+        assertThat(run(500)).isEmpty();
+        silent.clear();
+        assertThat(run(3_000)).singleElement().isInstanceOf(NodeReturned.class);
+        silent.add(4);
+        assertThat(run(1_000)).as("a pause of a second").isEmpty();
+        silent.clear();
+        assertThat(run(3_000)).doesNotHaveAnyElementsOfTypes(NodeSuspected.class);
+        silent.addAll(Set.of(0, 1, 2, 3, 4));
+        assertThat(run(20_000)).as("many at once").doesNotHaveAnyElementsOfTypes(NodeFailed.class);
+    }
+}

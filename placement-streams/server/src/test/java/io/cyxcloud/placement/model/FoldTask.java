@@ -1,0 +1,138 @@
+package io.cyxcloud.placement.model;
+
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.placement.runtime.SinkKey;
+import io.cyxcloud.placement.store.StoreKeys;
+
+import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.KeyValue;
+import org.apache.kafka.streams.processor.TaskId;
+import org.apache.kafka.streams.processor.api.MockProcessorContext;
+import org.apache.kafka.streams.processor.api.Processor;
+import org.apache.kafka.streams.processor.api.Record;
+import org.apache.kafka.streams.state.KeyValueIterator;
+import org.apache.kafka.streams.state.KeyValueStore;
+
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** A real processor with its store and its read position in each input log. */
+public final class FoldTask {
+    final List<TopicLog<?>> logs;
+    public final int[] read;
+    private final Path directory;
+    private final int partition;
+    private final Supplier<Processor<byte[], byte[], SinkKey, byte[]>> processorSupplier;
+    private final KeyValueStore<Bytes, byte[]> store;
+    private Processor<byte[], byte[], SinkKey, byte[]> processor;
+    private MockProcessorContext<SinkKey, byte[]> context;
+
+    @SuppressWarnings("NullAway.Init")
+    public // start() initializes the remaining fields.
+    FoldTask(
+            Path directory,
+            Supplier<Processor<byte[], byte[], SinkKey, byte[]>> processorSupplier,
+            String storeName,
+            int partition,
+            List<TopicLog<?>> logs) {
+        this.directory = directory;
+        this.processorSupplier = processorSupplier;
+        this.partition = partition;
+        this.logs = logs;
+        this.read = new int[logs.size()];
+        this.store = new MapStore(storeName);
+        start();
+    }
+
+    private void start() {
+        processor = processorSupplier.get();
+        context =
+                new MockProcessorContext<>(
+                        new Properties(), new TaskId(0, partition), directory.toFile());
+        context.addStateStore(store);
+        context.setCurrentSystemTimeMs(1);
+        processor.init(context);
+    }
+
+    /** Restarts the processor as after a clean stop. State outside the store is lost. */
+    public void restart() {
+        processor.close();
+        start();
+    }
+
+    void setClock(long nowMs) {
+        context.setCurrentSystemTimeMs(nowMs);
+    }
+
+    /** Processes the next record of a log. Returns false if there is none. */
+    boolean processNext(int logIndex) {
+        TopicLog<?> log = logs.get(logIndex);
+        if (read[logIndex] == log.entries.size()) {
+            return false;
+        }
+        TopicLog.Entry entry = log.entries.get(read[logIndex]);
+        context.setRecordMetadata(log.topic.name(), log.partition, read[logIndex]++);
+        processor.process(
+                new Record<>(
+                        new byte[16],
+                        entry.value(),
+                        entry.timeMs(),
+                        RecordMarker.of(log.topic.name(), entry.value())));
+        return true;
+    }
+
+    /** Processes all remaining records. */
+    public void drain() {
+        for (int log = 0; log < logs.size(); log++) {
+            boolean more = true;
+            while (more) {
+                more = processNext(log);
+            }
+        }
+    }
+
+    /** Runs every scheduled punctuator once. */
+    void punctuate(long nowMs) {
+        context.setCurrentSystemTimeMs(nowMs);
+        scheduled().forEach(p -> p.getPunctuator().punctuate(nowMs));
+    }
+
+    /** Returns the punctuators that are currently scheduled. */
+    List<MockProcessorContext.CapturedPunctuator> scheduled() {
+        return context.scheduledPunctuators().stream().filter(p -> !p.cancelled()).toList();
+    }
+
+    /** Returns the records forwarded to a sink, and discards all forwarded records. */
+    <T> List<T> take(String sink, Topic<T> topic) {
+        AvroCodec<T> codec = AvroCodec.forEvents(topic.valueType());
+        List<T> out =
+                context.forwarded().stream()
+                        .filter(f -> f.childName().orElseThrow().equals(sink))
+                        .map(f -> codec.decode(f.record().value()))
+                        .toList();
+        context.resetForwards();
+        return out;
+    }
+
+    /** Returns the rows of the given tables in a comparable form. */
+    Map<String, String> rows(String tables) {
+        Map<String, String> rows = new TreeMap<>();
+        for (int i = 0; i < tables.length(); i++) {
+            Bytes from = StoreKeys.table(tables.charAt(i));
+            try (KeyValueIterator<Bytes, byte[]> all = store.range(from, StoreKeys.after(from))) {
+                while (all.hasNext()) {
+                    KeyValue<Bytes, byte[]> row = all.next();
+                    rows.put(row.key.toString(), HexFormat.of().formatHex(row.value));
+                }
+            }
+        }
+        return rows;
+    }
+}

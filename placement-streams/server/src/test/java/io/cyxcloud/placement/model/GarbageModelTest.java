@@ -1,0 +1,412 @@
+package io.cyxcloud.placement.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.util.Objects.requireNonNull;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+
+import io.cyxcloud.events.chunk.PlacementEvent;
+import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
+import io.cyxcloud.events.chunk.ShardEvent;
+import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
+import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
+import io.cyxcloud.events.chunk.StreamEvent;
+import io.cyxcloud.events.chunk.StreamEvent.NodesDown;
+import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
+import io.cyxcloud.events.node.NodeCommand;
+import io.cyxcloud.events.node.NodeCommand.DeleteShards;
+import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.chunk.ChunkProcessor;
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.placement.membership.core.MembershipLimits;
+import io.cyxcloud.placement.object.ObjectProcessor;
+import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.topology.PlacementTopology;
+import io.cyxcloud.placement.topology.ServedPartitions;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/**
+ * Model test of garbage collection, with the real processors of three object partitions and one
+ * chunk partition. Each reads its topics at its own speed, and an outage is simulated by not
+ * scheduling a task. Writers are slow, give up or commit too late. Nodes drop commands, fail,
+ * return and acknowledge late, and one has a wrong clock.
+ *
+ * <p>For every delete command, no commit in any log (folded or not) may reference the stream now or
+ * within the history window. At the end only referenced streams remain, and another interleaving of
+ * the same topics yields the same rows.
+ */
+class GarbageModelTest {
+    private static final int OBJECT_PARTITIONS = 3;
+    private static final long LEASE_MS = 20_000;
+    private static final long HORIZON_MS = 15_000;
+    private static final int ROUNDS = 4;
+    private static final int STEPS = 800;
+
+    /**
+     * Steps of 2 s that cover the lease, the history window, several delete retries and tombstone
+     * retention.
+     */
+    private static final int ENDING_STEPS = 200;
+
+    private static final GarbageLimits LIMITS = GarbageLimits.of(HORIZON_MS, 3 * LEASE_MS);
+    private static final FoldLimits FOLDS =
+            new FoldLimits(MembershipLimits.DEFAULT, LIMITS, OBJECT_PARTITIONS, 1, _ -> {});
+    private static final List<NodeId> NODES =
+            IntStream.range(0, 6).mapToObj(i -> new NodeId("n" + i)).toList();
+
+    /** Suppresses the many alarms that this test logs. */
+    @BeforeAll
+    static void muteLogging() {
+        log().setLevel(Level.OFF);
+    }
+
+    @AfterAll
+    static void restoreLogging() {
+        log().setLevel(null);
+    }
+
+    private static Logger log() {
+        return (Logger) LoggerFactory.getLogger(GarbageModelTest.class.getPackageName());
+    }
+
+    @TempDir private Path directory;
+    private long seed;
+    private Random random = new Random();
+
+    /** The state implied by the logs, whether or not they have been folded yet. */
+    private static final class Model {
+        final Map<String, StreamId> current = new HashMap<>();
+        final Map<StreamId, Long> releasedMs = new HashMap<>();
+        final Set<StreamId> committed = new HashSet<>();
+        final Map<StreamId, Integer> partitions = new HashMap<>();
+        final Set<StreamId> trimmed = new HashSet<>();
+
+        void trim(int partition, long beforeMs) {
+            releasedMs.forEach((stream, atMs) -> {
+                if (atMs <= beforeMs && requireNonNull(partitions.get(stream)) == partition) {
+                    trimmed.add(stream);
+                }
+            });
+        }
+
+        void replace(String key, @Nullable StreamId now, long timeMs) {
+            StreamId before = now == null ? current.remove(key) : current.put(key, now);
+            if (before != null) {
+                releasedMs.put(before, timeMs);
+            }
+            if (now != null) {
+                committed.add(now);
+                partitions.put(now, partition(key));
+            }
+        }
+
+        void assertDeletable(StreamId stream, long nowMs, String hint) {
+            assertThat(current.values()).as(hint + ": live").doesNotContain(stream);
+            if (committed.contains(stream) && !trimmed.contains(stream)) {
+                assertThat(nowMs)
+                        .as(hint + ": within the horizon")
+                        .isGreaterThanOrEqualTo(
+                                requireNonNull(releasedMs.get(stream)) + HORIZON_MS);
+            }
+        }
+    }
+
+    private record Write(StreamId stream, long leaseEndMs, String key, long commitAtMs) {}
+
+    @Test
+    void deletesAllGarbageAndNoReferencedStream() {
+        seed = Long.getLong("seed", System.nanoTime());
+        for (int round = 0; round < ROUNDS; round++) {
+            random = new Random(seed + round);
+            run(round);
+        }
+    }
+
+    private void run(int round) {
+        List<TopicLog<ObjectCommand>> commands = new ArrayList<>();
+        List<FoldTask> objects = new ArrayList<>();
+        for (int p = 0; p < OBJECT_PARTITIONS; p++) {
+            TopicLog<ObjectCommand> log = new TopicLog<>(Topics.OBJECT_COMMANDS, p);
+            commands.add(log);
+            objects.add(
+                    new FoldTask(
+                            directory,
+                            () -> new ObjectProcessor(new ServedPartitions(), FOLDS),
+                            PlacementTopology.OBJECT_STORE,
+                            p,
+                            List.of(log)));
+        }
+        TopicLog<PlacementEvent> placements = new TopicLog<>(Topics.PLACEMENTS, 0);
+        TopicLog<ShardEvent> shards = new TopicLog<>(Topics.SHARD_EVENTS, 0);
+        TopicLog<StreamEvent> streams = new TopicLog<>(Topics.STREAM_EVENTS, 0);
+        List<TopicLog<?>> inputs = List.of(placements, shards, streams);
+        FoldTask chunks = chunkTask(inputs);
+        Model truth = new Model();
+        List<Write> open = new ArrayList<>();
+        List<ShardEvent> late = new ArrayList<>();
+        long nowMs = 1_000_000;
+        int number = 0;
+        int[] down = new int[OBJECT_PARTITIONS];
+        for (int step = 0; step < STEPS + ENDING_STEPS; step++) {
+            String hint = "-Dseed=" + seed + " round " + round + " step " + step;
+            boolean ending = step >= STEPS;
+            nowMs += ending ? 2_000 : random.nextInt(400);
+            if (!ending && random.nextInt(3) == 0) {
+                open.add(beginWrite(++number, nowMs, placements, shards, late));
+            }
+            for (Write write : List.copyOf(open)) {
+                if (write.commitAtMs() <= nowMs) {
+                    open.remove(write);
+                    if (!ending) {
+                        commit(write, nowMs, commands, truth);
+                    }
+                }
+            }
+            if (!ending && random.nextInt(12) == 0) {
+                String key = "k" + random.nextInt(20);
+                commands.get(partition(key))
+                        .append(
+                                new DeleteObject(
+                                        Given.command(step),
+                                        Given.BUCKET,
+                                        key,
+                                        new Always(),
+                                        nowMs),
+                                nowMs);
+                truth.replace(key, null, nowMs);
+            }
+            if (!ending && random.nextInt(60) == 0) {
+                int p = random.nextInt(OBJECT_PARTITIONS);
+                long keepMs = random.nextBoolean() ? 0 : random.nextLong(HORIZON_MS);
+                commands.get(p).append(new TrimHistory(Given.command(step), keepMs, "test"), nowMs);
+                truth.trim(p, nowMs - keepMs);
+            }
+            if (ending || random.nextInt(6) == 0) {
+                for (TopicLog<ObjectCommand> log : commands) {
+                    log.append(new IdleTick(Given.command(step)), nowMs);
+                }
+            }
+            if (ending ? step == STEPS : random.nextInt(40) == 0) {
+                Set<NodeId> silent = new TreeSet<>(NODES);
+                silent.removeIf(_ -> random.nextInt(3) > 0);
+                streams.append(new NodesDown(step + 1, List.copyOf(silent), nowMs), nowMs);
+            }
+            if (!late.isEmpty() && random.nextInt(8) == 0) {
+                shards.append(late.removeFirst(), nowMs);
+            }
+            long at = nowMs;
+            for (int p = 0; p < OBJECT_PARTITIONS; p++) {
+                down[p] = !ending && random.nextInt(200) == 0 ? 250 : down[p] - 1;
+                for (int i = 0; (ending || down[p] < 0) && i < 4; i++) {
+                    var _ = objects.get(p).processNext(0);
+                }
+                objects.get(p)
+                        .take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS)
+                        .forEach(event -> streams.append(event, at));
+            }
+            chunks.setClock(nowMs);
+            for (int i = 0; i < 12; i++) {
+                var _ = chunks.processNext(random.nextInt(3));
+            }
+            if (ending) {
+                chunks.drain();
+            }
+            if (ending || random.nextInt(4) == 0) {
+                chunks.punctuate(nowMs);
+            }
+            executeDeletes(chunks, truth, shards, nowMs, ending ? 0 : 4, hint);
+        }
+        String hint = "-Dseed=" + seed + " round " + round;
+        chunks.drain();
+        Map<String, String> rows = chunks.rows("ctqhw");
+        Set<StreamId> live = new HashSet<>(truth.current.values());
+        assertThat(rows.keySet().stream().filter(k -> k.charAt(0) == 't').count())
+                .as(hint)
+                .isEqualTo(live.size());
+        assertThat(rows.keySet().stream().filter(k -> k.charAt(0) == 'c').count())
+                .as(hint)
+                .isEqualTo(live.size());
+        assertThat(replayInAnotherOrder(inputs, nowMs)).as(hint).isEqualTo(rows);
+    }
+
+    private FoldTask chunkTask(List<TopicLog<?>> inputs) {
+        return new FoldTask(
+                directory,
+                () -> new ChunkProcessor(new ServedPartitions(), FOLDS),
+                PlacementTopology.CHUNK_STORE,
+                0,
+                inputs);
+    }
+
+    private static int partition(String key) {
+        return RecordKeys.partition(RecordKeys.ofObject(Given.BUCKET, key), OBJECT_PARTITIONS);
+    }
+
+    private Write beginWrite(
+            int number,
+            long nowMs,
+            TopicLog<PlacementEvent> placements,
+            TopicLog<ShardEvent> shards,
+            List<ShardEvent> late) {
+        StreamId stream = new StreamId(Given.id(1_000_000L + number));
+        ChunkId chunk = new ChunkId(stream, 0);
+        long leaseEndMs = nowMs + LEASE_MS;
+        boolean placed =
+                random.nextInt(10)
+                        > 0; // Otherwise the writer was killed before it published the placement.
+        if (placed) {
+            placements.append(
+                    new ChunkPlaced(
+                            chunk,
+                            "COMPACT",
+                            RedundancyScheme.RS_4_2,
+                            1,
+                            400,
+                            100,
+                            NODES,
+                            nowMs,
+                            leaseEndMs),
+                    nowMs);
+        }
+        for (int i = 0; i < NODES.size(); i++) {
+            ShardStored stored =
+                    new ShardStored(
+                            new ShardId(chunk, i),
+                            NODES.get(i),
+                            100,
+                            Bytes.EMPTY,
+                            i == 0 ? 0 : nowMs); // The first node's clock is stuck at zero.
+            if (i == 5 && random.nextInt(4) == 0) {
+                late.add(stored);
+            } else {
+                shards.append(stored, nowMs);
+            }
+        }
+        long commitAtMs =
+                placed && random.nextInt(4) > 0
+                        ? nowMs + random.nextLong(2 * LEASE_MS)
+                        : Long.MAX_VALUE;
+        return new Write(stream, leaseEndMs, "k" + random.nextInt(20), commitAtMs);
+    }
+
+    private static void commit(
+            Write write, long nowMs, List<TopicLog<ObjectCommand>> commands, Model truth) {
+        StreamManifest stream =
+                new StreamManifest(
+                        write.stream(), 5, 1, 5, Given.stream(1, 5).key(), 5, write.leaseEndMs());
+        ObjectVersion version =
+                new ObjectVersion(
+                        new VersionId(write.stream().value()),
+                        5,
+                        "e",
+                        nowMs,
+                        "COMPACT",
+                        Map.of(),
+                        Map.of(),
+                        Map.of(),
+                        new Streamed(List.of(stream)));
+        commands.get(partition(write.key()))
+                .append(
+                        new CommitObject(
+                                Given.command(write.stream().value().getLeastSignificantBits()),
+                                Given.BUCKET,
+                                write.key(),
+                                version,
+                                new Always()),
+                        nowMs);
+        if (nowMs <= write.leaseEndMs()) {
+            truth.replace(write.key(), write.stream(), nowMs);
+        }
+    }
+
+    /** Simulates nodes that either execute a delete command or never receive it. */
+    private void executeDeletes(
+            FoldTask chunks,
+            Model truth,
+            TopicLog<ShardEvent> shards,
+            long nowMs,
+            int dropOneIn,
+            String hint) {
+        for (NodeCommand command :
+                chunks.take(PlacementTopology.NODE_COMMAND_SINK, Topics.NODE_COMMANDS)) {
+            DeleteShards delete = (DeleteShards) command;
+            boolean lost = dropOneIn > 0 && random.nextInt(dropOneIn) == 0;
+            for (ShardId shard : delete.shards()) {
+                truth.assertDeletable(shard.chunk().stream(), nowMs, hint);
+                if (!lost) {
+                    shards.append(new ShardDeleted(shard, delete.node(), nowMs), nowMs);
+                }
+            }
+        }
+    }
+
+    /** Folds another interleaving of the same topics into a fresh store and returns its rows. */
+    private Map<String, String> replayInAnotherOrder(List<TopicLog<?>> inputs, long endMs) {
+        TopicLog<ShardEvent> shards = new TopicLog<>(Topics.SHARD_EVENTS, 0);
+        shards.copy(inputs.get(1));
+        TopicLog<StreamEvent> streams = new TopicLog<>(Topics.STREAM_EVENTS, 0);
+        streams.copy(inputs.get(2));
+        FoldTask chunks = chunkTask(List.of(inputs.getFirst(), shards, streams));
+        long nowMs = endMs;
+        for (int step = 0; step < ENDING_STEPS; step++) {
+            chunks.setClock(nowMs);
+            for (int i = 0; i < 60; i++) {
+                var _ = chunks.processNext(random.nextInt(3));
+            }
+            if (step > ENDING_STEPS / 3) {
+                chunks.drain();
+            }
+            chunks.punctuate(nowMs);
+            executeDeletes(chunks, new Model(), shards, nowMs, 0, "again");
+            nowMs += 2_000;
+            for (int p = 0; p < OBJECT_PARTITIONS; p++) {
+                streams.append(new ObjectWatermark(p, OBJECT_PARTITIONS, nowMs), nowMs);
+            }
+        }
+        chunks.drain();
+        Map<String, String> rows = chunks.rows("ctqhw");
+        chunks.punctuate(nowMs);
+        chunks.punctuate(nowMs);
+        assertThat(chunks.scheduled())
+                .as("no punctuator is scheduled when there is no work")
+                .isEmpty();
+        return rows;
+    }
+}

@@ -1,0 +1,115 @@
+package io.cyxcloud.placement.model;
+
+import static io.cyxcloud.placement.model.PipedTopology.CHUNK;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.chunk.ChunkHealth;
+import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
+import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
+import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
+import io.cyxcloud.events.node.NodeCommand.DeleteShards;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.placement.runtime.EmittedOffsets;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Verifies that a shard copy is retired and deleted once another node holds a valid copy. */
+class RetiredCopiesTopologyTest {
+    private static final int NODES = 8;
+
+    @TempDir private Path stateDir;
+    private PipedTopology topology;
+
+    @BeforeEach
+    void start() {
+        topology = new PipedTopology(stateDir, EmittedOffsets.NONE);
+    }
+
+    @AfterEach
+    void stop() {
+        topology.close();
+    }
+
+    private ChunkHealth health() {
+        return topology.served().chunk(0).chunks(CHUNK.stream(), 0, 1).getFirst().health();
+    }
+
+    private static NodeId node(int number) {
+        return new NodeId("n" + number);
+    }
+
+    private void assertRetiredAndDeleted(int index, int node) {
+        ShardId shard = new ShardId(CHUNK, index);
+        assertThat(topology.read(Topics.SHARD_EVENTS))
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        ShardRetired.class,
+                        message -> {
+                            assertThat(message.shard()).isEqualTo(shard);
+                            assertThat(message.node()).isEqualTo(node(node));
+                        });
+        assertThat(topology.read(Topics.NODE_COMMANDS))
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        DeleteShards.class,
+                        message -> {
+                            assertThat(message.node()).isEqualTo(node(node));
+                            assertThat(message.shards()).containsExactly(shard);
+                        });
+        assertThat(topology.served().chunk(0).heldShards(node(node), null, 1_000).shards())
+                .as("a copy being deleted is not a discrepancy")
+                .singleElement()
+                .matches(held -> held.released() && !held.isExpected());
+        topology.pipe(
+                Topics.SHARD_EVENTS,
+                RecordKeys.ofStream(CHUNK.stream()),
+                new ShardDeleted(shard, node(node), 3));
+        assertThat(topology.served().chunk(0).heldShards(node(node), null, 1_000).shards())
+                .singleElement()
+                .matches(held -> !held.released() && !held.isExpected());
+        assertThat(health()).isEqualTo(new ChunkHealth(List.of(), 6));
+    }
+
+    @Test
+    void deletesSourceCopyOnceMoveTargetAcknowledges() {
+        topology.advanceSeconds(2, IntStream.range(0, NODES));
+        topology.placeAndStore();
+        topology.pipe(
+                Topics.PLACEMENTS,
+                RecordKeys.ofStream(CHUNK.stream()),
+                new ShardMoveRequested(new ShardId(CHUNK, 2), node(2), node(7), "test", 1_000_000));
+        assertThat(health()).isEqualTo(new ChunkHealth(List.of(), 6, List.of(2)));
+        topology.advanceSeconds(2, IntStream.range(0, NODES));
+        assertThat(topology.read(Topics.NODE_COMMANDS)).isEmpty();
+
+        topology.stored(2, 7);
+        assertRetiredAndDeleted(2, 2);
+        topology.advanceSeconds(2, IntStream.range(0, NODES));
+        assertThat(topology.read(Topics.SHARD_EVENTS)).isEmpty();
+        assertThat(topology.read(Topics.NODE_COMMANDS)).isEmpty();
+    }
+
+    @Test
+    void returningNodeDeletesShardsRebuiltElsewhere() {
+        topology.advanceSeconds(2, IntStream.range(0, NODES));
+        topology.placeAndStore();
+        topology.advanceSeconds(15, IntStream.range(0, NODES).filter(number -> number != 1));
+        assertThat(health().missing()).containsExactly(1);
+        topology.stored(1, 7);
+        assertThat(topology.read(Topics.NODE_COMMANDS)).isEmpty();
+
+        topology.advanceSeconds(3, IntStream.range(0, NODES));
+        assertRetiredAndDeleted(1, 1);
+    }
+}

@@ -1,0 +1,33 @@
+package io.cyxcloud.placement.model;
+
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.topic.Topic;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** An in-memory partition of a topic. */
+public final class TopicLog<T> {
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Entry(byte[] value, long timeMs) {}
+
+    final Topic<T> topic;
+    final int partition;
+    final AvroCodec<T> codec;
+    public final List<Entry> entries = new ArrayList<>();
+
+    public TopicLog(Topic<T> topic, int partition) {
+        this.topic = topic;
+        this.partition = partition;
+        this.codec = AvroCodec.forEvents(topic.valueType());
+    }
+
+    public void append(T value, long timeMs) {
+        entries.add(new Entry(codec.encode(value), timeMs));
+    }
+
+    /** Appends all entries of another log. */
+    void copy(TopicLog<?> other) {
+        entries.addAll(other.entries);
+    }
+}

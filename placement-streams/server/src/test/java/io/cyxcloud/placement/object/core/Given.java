@@ -1,0 +1,91 @@
+package io.cyxcloud.placement.object.core;
+
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectTemplate;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.UploadPart;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.UploadId;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.WrappedKey;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/** Builds deterministic test values from small numbers. */
+public final class Given {
+    public static final BucketId BUCKET = new BucketId(id(1));
+    public static final ObjectTemplate TEMPLATE =
+            new ObjectTemplate(
+                    "STANDARD", Map.of("content-type", "text/plain"), Map.of("a", "b"), null);
+
+    private Given() {}
+
+    public static UUID id(long number) {
+        return new UUID(0x7000, number);
+    }
+
+    public static CommandId command(long number) {
+        return new CommandId(id(number));
+    }
+
+    public static UploadId upload(long number) {
+        return new UploadId(id(number));
+    }
+
+    public static DeletionId deletion(long number) {
+        return new DeletionId(id(number));
+    }
+
+    public static StreamManifest stream(long number, long lengthBytes) {
+        int chunkBytes = 4 << 20;
+        int chunks = (int) Math.ceilDiv(lengthBytes, (long) chunkBytes);
+        return new StreamManifest(
+                new StreamId(id(number)),
+                lengthBytes == 0 ? 0 : chunkBytes,
+                chunks,
+                lengthBytes,
+                key(number));
+    }
+
+    public static ObjectVersion version(long number, long lengthBytes) {
+        return new ObjectVersion(
+                new VersionId(id(number)),
+                lengthBytes,
+                etag(number),
+                1_000 + number,
+                "STANDARD",
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                new Streamed(List.of(stream(number, lengthBytes))));
+    }
+
+    /** Returns an inline body with content that is unique to {@code number}. */
+    public static Inline inline(long number, long lengthBytes) {
+        return new Inline(key(number), Bytes.ofHex(etag(number)), lengthBytes);
+    }
+
+    private static WrappedKey key(long number) {
+        byte[] wrapped = ByteBuffer.allocate(60).putLong(number).array();
+        return new WrappedKey(
+                "file-0123456789abcdef", Bytes.copyOf(wrapped), Bytes.copyOf(new byte[8]));
+    }
+
+    public static UploadPart part(int number, long content, long lengthBytes) {
+        return new UploadPart(number, etag(content), 5_000, Map.of(), stream(content, lengthBytes));
+    }
+
+    /** Returns an ETag of 32 hex digits. */
+    public static String etag(long number) {
+        return "%032x".formatted(number);
+    }
+}

@@ -1,0 +1,147 @@
+package io.cyxcloud.placement.object.core;
+
+import static io.cyxcloud.placement.object.core.Given.BUCKET;
+import static io.cyxcloud.placement.object.core.Given.command;
+import static io.cyxcloud.placement.object.core.Given.version;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.bucket.BucketRules;
+import io.cyxcloud.events.bucket.BucketVersioning;
+import io.cyxcloud.events.notification.BucketNotifications;
+import io.cyxcloud.events.notification.EventType;
+import io.cyxcloud.events.notification.NotificationRule;
+import io.cyxcloud.events.notification.ObjectNotification;
+import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.TagObject;
+import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.object.WriteMethod;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.placement.runtime.core.Decision;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+
+class NotificationDeriverTest {
+    private static final NotificationRule ALL_WRITES =
+            new NotificationRule(
+                    "w", "arn:aws:sns:::hook", List.of(EventType.OBJECT_CREATED), null, null);
+    private static final NotificationRule ALL_ELSE =
+            new NotificationRule(
+                    "e",
+                    "arn:aws:sqs:::queue",
+                    List.of(EventType.OBJECT_REMOVED, EventType.OBJECT_TAGGING),
+                    "k",
+                    null);
+
+    private ObjectState state = ObjectState.EMPTY;
+    private long offset = 100;
+
+    private void given(BucketVersioning versioning, NotificationRule... rules) {
+        ApplyBucketRules apply =
+                new ApplyBucketRules(
+                        command(0),
+                        BUCKET,
+                        new BucketRules(1, versioning, false, null),
+                        null,
+                        new BucketNotifications("b", "me", List.of(rules)));
+        state = ObjectFold.apply(state, ObjectDecider.decide(state, apply, 0).events());
+    }
+
+    private List<ObjectNotification> when(ForKey command) {
+        Decision<ObjectEvent, ObjectReply> decision = ObjectDecider.decide(state, command, 9);
+        List<ObjectNotification> notifications =
+                NotificationDeriver.derive(state, command, decision.events(), offset++, 9);
+        state = ObjectFold.apply(state, decision.events());
+        return notifications;
+    }
+
+    private static CommitObject commit(long number, WriteMethod method) {
+        return new CommitObject(
+                command(number), BUCKET, "k", version(number, 10), new Always(), method);
+    }
+
+    private static DeleteObject delete(long number, @Nullable VersionName version) {
+        return new DeleteObject(command(number), BUCKET, "k", new Always(), 9, version, false);
+    }
+
+    private static ObjectNotification removed(
+            EventType event, @Nullable String version, long sequencer) {
+        return new ObjectNotification(
+                "queue", "e", event, "b", "me", "k", version, null, null, sequencer, 9);
+    }
+
+    @Test
+    void emitsNothingWithoutNotificationRules() {
+        assertThat(when(commit(1, WriteMethod.PUT))).isEmpty();
+        assertThat(when(delete(2, null))).isEmpty();
+    }
+
+    @Test
+    void notifiesMatchingTargetsOfWritesAndDeletions() {
+        given(BucketVersioning.UNVERSIONED, ALL_WRITES, ALL_ELSE);
+        assertThat(when(commit(1, WriteMethod.COPY)))
+                .containsExactly(
+                        new ObjectNotification(
+                                "hook",
+                                "w",
+                                EventType.OBJECT_CREATED_COPY,
+                                "b",
+                                "me",
+                                "k",
+                                null,
+                                10L,
+                                version(1, 10).etag(),
+                                100 * 256,
+                                9));
+        assertThat(when(commit(1, WriteMethod.COPY))).as("a retry").isEmpty();
+        assertThat(when(new TagObject(command(2), BUCKET, "k", null, Map.of("a", "b"), 9)))
+                .extracting(ObjectNotification::event)
+                .containsExactly(EventType.OBJECT_TAGGING_PUT);
+        assertThat(when(delete(3, null)))
+                .containsExactly(removed(EventType.OBJECT_REMOVED_DELETE, null, 103 * 256));
+        assertThat(when(delete(4, null))).as("the key is already deleted").isEmpty();
+    }
+
+    @Test
+    void usesClientVisibleVersionIds() {
+        given(BucketVersioning.ENABLED, ALL_ELSE);
+        var _ = when(commit(1, WriteMethod.PUT));
+        VersionName first = new ExactVersion(1, new VersionId(Given.id(1)));
+        VersionName marker = new ExactVersion(2, new VersionId(Given.id(2)));
+        assertThat(when(delete(2, null)))
+                .containsExactly(
+                        removed(EventType.OBJECT_REMOVED_MARKER, marker.text(), 101 * 256));
+        assertThat(when(delete(3, first)))
+                .containsExactly(removed(EventType.OBJECT_REMOVED_DELETE, first.text(), 102 * 256));
+    }
+
+    @Test
+    void skipsKeysOutsideFilter() {
+        given(
+                BucketVersioning.UNVERSIONED,
+                new NotificationRule(
+                        "p",
+                        "arn:aws:sns:::hook",
+                        List.of(EventType.OBJECT_CREATED_PUT),
+                        "x",
+                        null),
+                new NotificationRule(
+                        "s",
+                        "arn:aws:sns:::hook",
+                        List.of(EventType.OBJECT_CREATED_PUT),
+                        "k",
+                        "j"));
+        assertThat(when(commit(1, WriteMethod.PUT))).isEmpty();
+    }
+}

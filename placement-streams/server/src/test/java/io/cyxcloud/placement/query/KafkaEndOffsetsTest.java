@@ -1,0 +1,159 @@
+package io.cyxcloud.placement.query;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.Topics;
+
+import org.apache.kafka.clients.consumer.MockConsumer;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.stream.IntStream;
+
+/** Tests against three fake brokers that lead four partitions. */
+class KafkaEndOffsetsTest {
+    private static final String TOPIC = Topics.OBJECT_COMMANDS.name();
+    private static final Duration SOON = Duration.ofSeconds(5);
+
+    private final Set<Integer> dead = ConcurrentHashMap.newKeySet();
+    private final AtomicIntegerArray leaders = new AtomicIntegerArray(new int[] {1, 2, 3, 1});
+
+    /** The last entry is broker 2 at a different address. */
+    private final List<ScriptedBroker> brokers =
+            IntStream.of(1, 2, 3, 2).mapToObj(ScriptedBroker::new).toList();
+
+    private final KafkaEndOffsets endOffsets =
+            new KafkaEndOffsets(KafkaAccess.of("none:1"), new Brokers());
+
+    private final class Brokers extends MockConsumer<byte[], byte[]> {
+        Brokers() {
+            super("earliest");
+        }
+
+        @Override
+        public Map<String, List<PartitionInfo>> listTopics(Duration within) {
+            if (dead.size() == 3) {
+                throw new TimeoutException("no broker");
+            }
+            return Map.of(
+                    TOPIC,
+                    IntStream.range(0, 4)
+                            .mapToObj(p ->
+                                    new PartitionInfo(
+                                            TOPIC,
+                                            p,
+                                            broker(leaders.get(p)).node(),
+                                            new Node[0],
+                                            new Node[0]))
+                            .toList());
+        }
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        endOffsets.close();
+        for (ScriptedBroker broker : brokers) {
+            broker.close();
+        }
+    }
+
+    private ScriptedBroker broker(int number) {
+        return brokers.get(number - 1);
+    }
+
+    private CompletableFuture<Long> end(int partition) {
+        return endOffsets.endOffset(Topics.OBJECT_COMMANDS, partition);
+    }
+
+    @Test
+    void unresponsiveBrokerDelaysOnlyItsOwnPartitions() {
+        for (int partition = 0; partition < 4; partition++) {
+            assertThat(end(partition)).succeedsWithin(SOON).isEqualTo(100L + partition);
+        }
+        broker(2).stopResponding();
+        CompletableFuture<Long> stalled = end(1);
+        for (int i = 0; i < 50; i++) {
+            assertThat(end(0)).succeedsWithin(SOON).isEqualTo(100L);
+            assertThat(end(2)).succeedsWithin(SOON).isEqualTo(102L);
+            assertThat(end(3)).succeedsWithin(SOON).isEqualTo(103L);
+        }
+        assertThat(stalled).isNotDone();
+        assertThat(endOffsets.timeSinceLastResponse()).isLessThan(SOON);
+    }
+
+    @Test
+    void fetchesFromNewLeaderAfterLeaderFailure() {
+        assertThat(end(1)).succeedsWithin(SOON);
+        broker(2).stopResponding();
+        CompletableFuture<Long> stalled = end(1);
+        assertThat(stalled).failsWithin(SOON);
+
+        leaders.set(1, 3);
+
+        awaitEnd(1, 101);
+    }
+
+    @Test
+    void followsBrokerToNewAddress() {
+        awaitEnd(1, 101);
+        broker(4).end = 200;
+
+        leaders.set(1, 4);
+
+        awaitEnd(1, 201);
+    }
+
+    @Test
+    void rejectsDeposedLeaderDespiteStaleMetadata() {
+        awaitEnd(1, 101);
+        broker(3).leaderEpoch = 2;
+        leaders.set(1, 3);
+        await("the new leader is probed without any reader")
+                .atMost(SOON)
+                .until(() -> broker(3).requestCount.get() > 0);
+
+        leaders.set(1, 2);
+
+        await().atMost(SOON)
+                .untilAsserted(() ->
+                        assertThat(end(1))
+                                .failsWithin(SOON)
+                                .withThrowableThat()
+                                .withMessageContaining("no longer leads"));
+    }
+
+    /**
+     * Retries, because leaders are refreshed only once per second and the old leader may get
+     * another request.
+     */
+    private void awaitEnd(int partition, long expected) {
+        await().atMost(SOON)
+                .untilAsserted(
+                        () -> assertThat(end(partition)).succeedsWithin(SOON).isEqualTo(expected));
+    }
+
+    @Test
+    void tracksBrokerLivenessWhileIdle() {
+        await().during(Duration.ofMillis(1_500))
+                .atMost(SOON)
+                .until(() -> endOffsets.timeSinceLastResponse().toMillis() < 1_400);
+        dead.addAll(Set.of(1, 2, 3));
+        await().atMost(SOON).until(() -> endOffsets.timeSinceLastResponse().toMillis() > 1_600);
+        assertThat(end(0)).failsWithin(SOON);
+        dead.clear();
+        await().atMost(SOON).until(() -> endOffsets.timeSinceLastResponse().toMillis() < 500);
+    }
+}

@@ -1,0 +1,499 @@
+package io.cyxcloud.placement.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
+import io.cyxcloud.events.bucket.BucketCommand.SetBucketVersioning;
+import io.cyxcloud.events.bucket.BucketVersioning;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectCommand.TagObject;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.query.BucketReply.BucketDone;
+import io.cyxcloud.events.query.ListQuery;
+import io.cyxcloud.events.query.ListedObject;
+import io.cyxcloud.events.query.ObjectPage;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.NoSuchBucketException;
+import io.cyxcloud.placement.api.OutOfHistoryException;
+import io.cyxcloud.placement.api.RetainedHistory;
+import io.cyxcloud.placement.client.RoutedMetadata;
+import io.cyxcloud.placement.model.SimulatedPlacement;
+import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.restore.PointInTimeRestore.Outcome;
+import io.cyxcloud.placement.restore.PointInTimeRestore.Progress;
+import io.cyxcloud.placement.restore.PointInTimeRestore.Step;
+import io.cyxcloud.placement.restore.core.RestoredVersions;
+
+import org.junit.jupiter.api.Test;
+
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.BinaryOperator;
+
+/** Verifies that a point-in-time restore reproduces the earlier state after arbitrary changes. */
+class PointInTimeRestoreTest {
+    private static final int KEYS = 40;
+    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final Random random = new Random(seed);
+    private final SimulatedPlacement placement = new SimulatedPlacement(3);
+    private final Metadata metadata =
+            new RoutedMetadata(placement.queries(), placement, Duration.ofSeconds(10));
+    private long number = 10;
+    private boolean recreated;
+
+    private static final class RecordedProgress implements Progress {
+        final List<Step> steps = new ArrayList<>();
+        long keys;
+
+        @Override
+        public void step(Step step) {
+            steps.add(step);
+        }
+
+        @Override
+        public void keysScanned(long keyCount) {
+            keys = keyCount;
+        }
+
+        long count(Outcome outcome) {
+            return steps.stream().filter(step -> step.outcome() == outcome).count();
+        }
+    }
+
+    private BucketRow bucket() {
+        var _ =
+                metadata.execute(
+                        new CreateBucket(Given.command(1), "bucket", Given.BUCKET, "o", "", 1));
+        return metadata.bucket("bucket").orElseThrow();
+    }
+
+    @Test
+    void restoresEarlierState() {
+        System.out.println("PointInTimeRestoreTest seed: " + seed);
+        BucketRow bucket = bucket();
+        for (int round = 0; round < 12; round++) {
+            if (round == 6) {
+                var _ =
+                        metadata.execute(
+                                new SetBucketVersioning(
+                                        Given.command(++number),
+                                        "bucket",
+                                        BucketVersioning.ENABLED,
+                                        1,
+                                        Given.BUCKET));
+            }
+            write(60);
+            Map<String, String> original = contents("");
+            long restoreMs = placement.nowMs();
+            write(random.nextInt(80));
+            Map<String, String> before = contents("");
+            RecordedProgress plan = restore(bucket, "", restoreMs, true);
+            assertThat(contents("")).as("-Dseed=%d", seed).isEqualTo(before);
+            RecordedProgress done = restore(bucket, "", restoreMs, false);
+            assertThat(contents("")).as("-Dseed=%d", seed).isEqualTo(original);
+            assertThat(done.count(Outcome.MADE)).isEqualTo(done.steps.size());
+            assertThat(plan.count(Outcome.PLANNED)).isEqualTo(done.steps.size());
+            assertThat(done.keys).isGreaterThanOrEqualTo(original.size());
+            assertThat(restore(bucket, "", restoreMs, false).steps).as("again").isEmpty();
+        }
+    }
+
+    @Test
+    void onlyKeysOfThePrefixAreChanged() {
+        BucketRow bucket = bucket();
+        write(60);
+        Map<String, String> original = contents("k1");
+        long restoreMs = placement.nowMs();
+        write(200);
+        Map<String, String> others = contents("");
+        others.keySet().removeIf(key -> key.startsWith("k1"));
+        assertThat(restore(bucket, "k1", restoreMs, false).steps).isNotEmpty();
+        assertThat(contents("k1")).isEqualTo(original);
+        Map<String, String> after = contents("");
+        after.keySet().removeIf(key -> key.startsWith("k1"));
+        assertThat(after).isEqualTo(others);
+    }
+
+    /** Each key is overwritten between the listing and the restore command. */
+    @Test
+    void concurrentWriteWins() {
+        BucketRow bucket = bucket();
+        commit("altered", 1);
+        commit("gone", 2);
+        long restoreMs = placement.nowMs();
+        commit("altered", 3);
+        commit("added", 4);
+        delete("gone");
+        RecordedProgress steps = new RecordedProgress();
+        new PointInTimeRestore(
+                        metadata,
+                        bucket,
+                        "",
+                        restoreMs,
+                        () -> {
+                            synchronized (
+                                    this) { // the id is requested just before a command is sent
+                                commit("altered", 5);
+                                commit("gone", 6);
+                                commit("added", 7);
+                            }
+                            return UUID.randomUUID();
+                        })
+                .run(false, steps);
+        assertThat(steps.steps).extracting(Step::outcome).containsOnly(Outcome.OVERTAKEN);
+        assertThat(steps.steps).hasSize(3);
+        assertThat(contents(""))
+                .isEqualTo(
+                        Map.of(
+                                "altered", content(commitCommand("altered", 5).version()),
+                                "gone", content(commitCommand("gone", 6).version()),
+                                "added", content(commitCommand("added", 7).version())));
+    }
+
+    /**
+     * Tags change after the listing. The ETag stays the same, so only the timestamp reveals the
+     * change.
+     */
+    @Test
+    void concurrentChangeWithSameEtagWins() {
+        BucketRow bucket = bucket();
+        commit("altered", 1);
+        long restoreMs = placement.nowMs();
+        commit("altered", 3);
+        commit("added", 4);
+        RecordedProgress steps = new RecordedProgress();
+        Metadata interrupted =
+                intercepted((method, response) -> {
+                    if (method.equals("list")) {
+                        tag("altered");
+                        tag("added");
+                    }
+                    return response;
+                });
+        new PointInTimeRestore(interrupted, bucket, "", restoreMs, UUID::randomUUID)
+                .run(false, steps);
+        assertThat(steps.steps).hasSize(2);
+        assertThat(steps.steps).extracting(Step::outcome).containsOnly(Outcome.OVERTAKEN);
+        assertThat(contents("").get("altered")).endsWith("{new=tag}");
+        assertThat(contents("").get("added")).endsWith("{new=tag}");
+    }
+
+    /**
+     * One key is erased before the restore starts, and the other after the restore has read its old
+     * version.
+     */
+    @Test
+    void erasedObjectsAreNotRestored() {
+        BucketRow bucket = bucket();
+        commit("altered", 1);
+        commit("gone", 2);
+        long restoreMs = placement.nowMs();
+        commit("altered", 3);
+        delete("gone");
+        erase("altered");
+        commit("altered", 4);
+        RecordedProgress steps = new RecordedProgress();
+        new PointInTimeRestore(
+                        metadata,
+                        bucket,
+                        "",
+                        restoreMs,
+                        () -> {
+                            erase("gone");
+                            return UUID.randomUUID();
+                        })
+                .run(false, steps);
+        assertThat(steps.steps).extracting(Step::outcome).containsOnly(Outcome.IMPOSSIBLE);
+        assertThat(steps.steps)
+                .extracting(Step::detail)
+                .hasSize(2)
+                .allMatch(d -> d.contains("erased"));
+        assertThat(contents("").keySet()).containsExactly("altered");
+        assertThat(metadata.findAsOf(Given.BUCKET, "gone", restoreMs).erasedMs()).isPositive();
+    }
+
+    private void erase(String key) {
+        var _ =
+                metadata.execute(
+                        new EraseObject(
+                                Given.command(++number), Given.BUCKET, key, null, "me", false));
+    }
+
+    /** If the as-of listing misses a key, the restore must not delete that key. */
+    @Test
+    void doesNotDeleteKeyMissingFromAsOfListing() {
+        BucketRow bucket = bucket();
+        commit("kept", 1);
+        commit("altered", 2);
+        long restoreMs = placement.nowMs();
+        commit("altered", 3);
+        Map<String, String> before = contents("");
+        RecordedProgress steps = new RecordedProgress();
+        Metadata limited =
+                intercepted((method, response) ->
+                        method.equals("listAsOf") ? ObjectPage.EMPTY : response);
+        new PointInTimeRestore(limited, bucket, "", restoreMs, UUID::randomUUID).run(false, steps);
+        assertThat(steps.steps).hasSize(2);
+        assertThat(steps.steps).extracting(Step::outcome).containsOnly(Outcome.IMPOSSIBLE);
+        assertThat(contents("")).isEqualTo(before);
+    }
+
+    /** The bucket is recreated during the restore. The new bucket must stay untouched. */
+    @Test
+    void doesNotModifyRecreatedBucket() {
+        BucketRow bucket = bucket();
+        commit("gone", 2);
+        long restoreMs = placement.nowMs();
+        delete("gone");
+        BucketId second = new BucketId(new UUID(7, 7));
+        assertThatThrownBy(() ->
+                        new PointInTimeRestore(
+                                        metadata,
+                                        bucket,
+                                        "",
+                                        restoreMs,
+                                        () -> {
+                                            recreateBucket(second);
+                                            return UUID.randomUUID();
+                                        })
+                                .run(false, new RecordedProgress()))
+                .isInstanceOf(NoSuchBucketException.class);
+        assertThat(metadata.list(new ListQuery(second, "", "", "", 10)).entries())
+                .extracting(ListedObject::key)
+                .containsExactly("new");
+        assertThatThrownBy(() ->
+                        new PointInTimeRestore(metadata, bucket, "", restoreMs, UUID::randomUUID)
+                                .run(false, new RecordedProgress()))
+                .isInstanceOf(NoSuchBucketException.class);
+    }
+
+    /** The deleted version leaves the history window between the lookup and the commit. */
+    @Test
+    void rejectsCommitAfterDataLeftHistory() {
+        int horizonMs = 60;
+        SimulatedPlacement limited = new SimulatedPlacement(1, horizonMs);
+        try (Metadata client =
+                new RoutedMetadata(limited.queries(), limited, Duration.ofSeconds(10))) {
+            var _ =
+                    client.execute(
+                            new CreateBucket(Given.command(1), "bucket", Given.BUCKET, "o", "", 1));
+            BucketRow bucket = client.bucket("bucket").orElseThrow();
+            var _ = client.execute(commitCommand("gone", 2));
+            long restoreMs = limited.nowMs();
+            var _ =
+                    client.execute(
+                            new DeleteObject(
+                                    Given.command(3), Given.BUCKET, "gone", new Always(), 1));
+            RecordedProgress steps = new RecordedProgress();
+            new PointInTimeRestore(
+                            client,
+                            bucket,
+                            "",
+                            restoreMs,
+                            () -> {
+                                while (limited.nowMs() <= restoreMs + horizonMs) {
+                                    var _ = client.execute(commitCommand("other", 4));
+                                }
+                                return UUID.randomUUID();
+                            })
+                    .run(false, steps);
+            assertThat(steps.steps)
+                    .extracting(Step::detail)
+                    .containsExactly("its data has left the history window");
+            assertThat(client.object(Given.BUCKET, "gone")).isEmpty();
+        }
+    }
+
+    @Test
+    void rejectsTimeOutsideHistory() {
+        int horizonMs = 60;
+        SimulatedPlacement limited = new SimulatedPlacement(1, horizonMs);
+        try (Metadata client =
+                new RoutedMetadata(limited.queries(), limited, Duration.ofSeconds(10))) {
+            var _ =
+                    client.execute(
+                            new CreateBucket(Given.command(1), "bucket", Given.BUCKET, "o", "", 1));
+            BucketRow bucket = client.bucket("bucket").orElseThrow();
+            for (int i = 2; i < 10; i++) {
+                var _ = client.execute(commitCommand("a", i));
+            }
+            long fromMs = limited.nowMs() - horizonMs;
+            assertThat(client.history()).isEqualTo(new RetainedHistory(fromMs, horizonMs));
+            assertThatThrownBy(() ->
+                            new PointInTimeRestore(
+                                    client, bucket, "", fromMs - 1, UUID::randomUUID))
+                    .isInstanceOf(OutOfHistoryException.class);
+        }
+        BucketRow young =
+                new BucketRow(
+                        "bucket",
+                        Given.BUCKET,
+                        "o",
+                        "",
+                        placement.nowMs() + 1,
+                        bucket().state(),
+                        Given.command(1));
+        assertThatThrownBy(() ->
+                        new PointInTimeRestore(
+                                metadata, young, "", placement.nowMs(), UUID::randomUUID))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("created after the requested time");
+    }
+
+    /**
+     * The lease makes the partition reject a commit that arrives after the streams may have been
+     * deleted.
+     */
+    @Test
+    void restoredVersionLeaseEndsWithHistoryWindow() {
+        ObjectVersion original = Given.version(1, 5);
+        ObjectVersion restored = RestoredVersions.of(original, Given.version(2, 5).id(), 77, 1_234);
+        assertThat(restored.id()).isEqualTo(Given.version(2, 5).id());
+        assertThat(restored.modifiedMs()).isEqualTo(77);
+        assertThat(RestoredVersions.isEquivalent(original, restored)).isTrue();
+        assertThat(RestoredVersions.isEquivalent(original, restored.withTags(Map.of("a", "b"))))
+                .isFalse();
+        var originalStream = ((ObjectBody.Streamed) original.body()).streams().getFirst();
+        var restoredStream = ((ObjectBody.Streamed) restored.body()).streams().getFirst();
+        assertThat(restoredStream.stream()).isEqualTo(originalStream.stream());
+        assertThat(restoredStream.leaseEndMs()).isEqualTo(1_234);
+    }
+
+    /** Returns a proxy that passes each result through the interceptor. */
+    private Metadata intercepted(BinaryOperator<Object> interceptor) {
+        return intercepted(metadata, interceptor);
+    }
+
+    private static Metadata intercepted(Metadata of, BinaryOperator<Object> interceptor) {
+        return (Metadata)
+                Proxy.newProxyInstance(
+                        Metadata.class.getClassLoader(),
+                        new Class<?>[] {Metadata.class},
+                        (_, method, arguments) -> {
+                            Object response = method.invoke(of, arguments);
+                            return response instanceof Metadata metadata
+                                    ? intercepted(metadata, interceptor)
+                                    : interceptor.apply(method.getName(), response);
+                        });
+    }
+
+    /** On the first call, deletes the bucket and recreates it with one object. */
+    private synchronized void recreateBucket(BucketId second) {
+        if (recreated) {
+            return;
+        }
+        recreated = true;
+        assertThat(metadata.deleteBucket("bucket")).isInstanceOf(BucketDone.class);
+        var _ =
+                metadata.execute(
+                        new CreateBucket(Given.command(++number), "bucket", second, "o", "", 1));
+        var _ =
+                metadata.execute(
+                        new CommitObject(
+                                Given.command(++number),
+                                second,
+                                "new",
+                                Given.version(9, 5),
+                                new Always()));
+    }
+
+    private void tag(String key) {
+        var _ =
+                metadata.execute(
+                        new TagObject(
+                                Given.command(++number),
+                                Given.BUCKET,
+                                key,
+                                null,
+                                Map.of("new", "tag"),
+                                1));
+    }
+
+    private RecordedProgress restore(BucketRow bucket, String prefix, long timeMs, boolean dryRun) {
+        RecordedProgress steps = new RecordedProgress();
+        new PointInTimeRestore(metadata, bucket, prefix, timeMs, UUID::randomUUID)
+                .run(dryRun, steps);
+        return steps;
+    }
+
+    private void write(int commands) {
+        for (int i = 0; i < commands; i++) {
+            String key = "k" + random.nextInt(KEYS);
+            switch (random.nextInt(5)) {
+                case 0 -> delete(key);
+                case 1 -> {
+                    var _ =
+                            metadata.execute(
+                                    new TagObject(
+                                            Given.command(++number),
+                                            Given.BUCKET,
+                                            key,
+                                            null,
+                                            Map.of("n", "" + random.nextInt(3)),
+                                            1));
+                }
+                default -> commit(key, ++number);
+            }
+        }
+    }
+
+    private void delete(String key) {
+        var _ =
+                metadata.execute(
+                        new DeleteObject(
+                                Given.command(++number), Given.BUCKET, key, new Always(), 1));
+    }
+
+    private void commit(String key, long content) {
+        var _ = metadata.execute(commitCommand(key, content));
+    }
+
+    private CommitObject commitCommand(String key, long content) {
+        ObjectVersion version = Given.version(content, 5);
+        return new CommitObject(
+                Given.command(1_000_000 + ++number),
+                Given.BUCKET,
+                key,
+                content % 2 == 0 ? version : version.withBody(Given.inline(content, 5)),
+                new Always());
+    }
+
+    private Map<String, String> contents(String prefix) {
+        Map<String, String> contents = new TreeMap<>();
+        for (ListedObject listed :
+                metadata.list(new ListQuery(Given.BUCKET, prefix, "", "", 1_000)).entries()) {
+            contents.put(
+                    listed.key(),
+                    content(
+                            requireNonNull(metadata.find(Given.BUCKET, listed.key(), null).row())
+                                    .version()));
+        }
+        return contents;
+    }
+
+    /** Describes a version's visible content and the location of its data. */
+    private static String content(ObjectVersion version) {
+        String bytes =
+                switch (version.body()) {
+                    case ObjectBody.Inline inline -> inline.ciphertext().toHex();
+                    case ObjectBody.Streamed(var streams) ->
+                            streams.stream().map(s -> s.stream().toString()).toList().toString();
+                };
+        return version.etag() + " " + bytes + " " + new TreeMap<>(version.tags());
+    }
+}

@@ -1,0 +1,142 @@
+package io.cyxcloud.placement.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.query.MetadataTable;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.placement.membership.core.MembershipLimits;
+import io.cyxcloud.placement.model.FoldTask;
+import io.cyxcloud.placement.model.TopicLog;
+import io.cyxcloud.placement.object.ObjectProcessor;
+import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.topology.PlacementTopology;
+import io.cyxcloud.placement.topology.ServedPartitions;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+
+class GuardedProcessorTest {
+    private static final FoldLimits LIMITS =
+            new FoldLimits(MembershipLimits.DEFAULT, GarbageLimits.DEFAULT, 1, 1, _ -> {});
+
+    private final TopicLog<ObjectCommand> log = new TopicLog<>(Topics.OBJECT_COMMANDS, 0);
+    private final ServedPartitions served = new ServedPartitions();
+    private final FoldTask task;
+    private long soughtOffset;
+
+    GuardedProcessorTest(@TempDir Path directory) {
+        task =
+                new FoldTask(
+                        directory,
+                        () ->
+                                new GuardedProcessor(
+                                        new ObjectProcessor(served, LIMITS),
+                                        MetadataTable.OBJECTS,
+                                        PlacementTopology.OBJECT_STORE,
+                                        served,
+                                        (_, offset) -> {
+                                            soughtOffset = offset;
+                                            return true;
+                                        }),
+                        PlacementTopology.OBJECT_STORE,
+                        0,
+                        List.of(log));
+        append(10, 11, 12);
+        task.drain();
+    }
+
+    @Test
+    void aRestartedTaskContinuesAtItsLastRecord() {
+        assertThat(soughtOffset).as("an empty store reads from the beginning").isEqualTo(-1);
+        append(13);
+        restart();
+        task.drain();
+
+        assertThat(soughtOffset).isEqualTo(2);
+        assertThat(has(13)).isTrue();
+        assertThat(served.evidence().finding()).isEmpty();
+    }
+
+    @Test
+    void rereadingTheSameLogIsNotReportedAsLoss() {
+        append(13);
+        task.read[0] = 0;
+        task.drain();
+
+        assertThat(has(13)).isTrue();
+        assertThat(served.evidence().finding()).isEmpty();
+    }
+
+    @Test
+    void offsetsReusedBeforeARestartStopTheFoldButNotItsReads() {
+        log.entries.subList(1, 3).clear();
+        append(21, 22, 23);
+        restart();
+        task.drain();
+
+        assertStopped();
+    }
+
+    @Test
+    void offsetsReusedAtRuntimeStopTheFoldButNotItsReads() {
+        log.entries.subList(1, 3).clear();
+        append(21, 22, 23);
+        task.read[0] = 1; // the consumer is moved back to the truncation point
+        task.drain();
+
+        assertStopped();
+    }
+
+    @Test
+    void anAnchorThatIsNotDeliveredStopsTheFold() {
+        append(23);
+        task.restart(); // as if a transaction marker now had the anchor's offset
+        task.drain();
+
+        assertStopped();
+    }
+
+    @Test
+    void aCommandNeverGetsTheReplyOfALostCommandAtTheSameOffset() {
+        assertThat(served.object(0).open().outcome(2, Given.command(12))).isPresent();
+        assertThat(served.object(0).open().outcome(2, Given.command(22))).isEmpty();
+    }
+
+    private void assertStopped() {
+        assertThat(served.evidence().finding().orElseThrow())
+                .contains("cyx.object-commands-0", "offset 2");
+        assertThat(has(12)).as("an acknowledged write stays readable").isTrue();
+        assertThat(has(23)).isFalse();
+        assertThat(served.object(0).open().outcome(3)).isEmpty();
+        assertThat(served.object(0).open().whenApplied(3)).isCompleted();
+    }
+
+    private void restart() {
+        task.restart();
+        task.read[0] = (int) soughtOffset;
+    }
+
+    private boolean has(int id) {
+        return served.object(0).version(Given.BUCKET, "key" + id, null) != null;
+    }
+
+    private void append(int... ids) {
+        for (int id : ids) {
+            log.append(
+                    new CommitObject(
+                            Given.command(id),
+                            Given.BUCKET,
+                            "key" + id,
+                            Given.version(id, 1),
+                            new Always()),
+                    1_000_000 + id);
+        }
+    }
+}

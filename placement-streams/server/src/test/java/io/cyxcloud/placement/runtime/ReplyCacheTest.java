@@ -1,0 +1,33 @@
+package io.cyxcloud.placement.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.Rejection;
+
+import org.junit.jupiter.api.Test;
+
+class ReplyCacheTest {
+    private final ReplyCache<ObjectReply> outcomes =
+            new ReplyCache<>(AvroCodec.strict(ObjectReply.class));
+
+    private static ObjectReply reply(long offset) {
+        return new ObjectRejected(Rejection.INVALID_ARGUMENT, "at " + offset);
+    }
+
+    @Test
+    void keepsRecentRepliesWithoutConfusingOffsets() {
+        assertThat(outcomes.find(0)).isNull();
+        for (long offset = 0; offset <= ReplyCache.COUNT_MAX; offset++) {
+            outcomes.put(offset, null, reply(offset));
+        }
+
+        assertThat(outcomes.find(1)).isEqualTo(reply(1));
+        assertThat(outcomes.find(ReplyCache.COUNT_MAX)).isEqualTo(reply(ReplyCache.COUNT_MAX));
+        assertThat(outcomes.find(0)).isNull();
+        assertThat(outcomes.find(ReplyCache.COUNT_MAX + 1)).isNull();
+        assertThat(outcomes.find(-1)).isNull();
+    }
+}

@@ -1,5 +1,0 @@
-/** What the pure parts share. */
-@NullMarked
-package io.cyxcloud.placement.core;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,31 @@
+package io.cyxcloud.s3.auth;
+
+import io.cyxcloud.events.object.Acl;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.s3.acl.core.AclParser;
+import io.cyxcloud.s3.protocol.core.Owner;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Converts a bucket ACL to and from its stored setting. Owner names are not stored; they are looked
+ * up on read.
+ */
+public final class BucketAclDocument {
+    private BucketAclDocument() {}
+
+    /** Encodes an ACL. Returns null for the default owner-only ACL. */
+    public static @Nullable Bytes encode(Acl acl) {
+        if (acl.equals(Acl.ofOwner(acl.owner()))) {
+            return null;
+        }
+        String document = AclParser.document(acl, id -> new Owner(id, id));
+        return Bytes.copyOf(document.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static Acl parse(Bytes document, String owner) {
+        return AclParser.parse(document.toArray(), owner);
+    }
+}

@@ -1,0 +1,69 @@
+package io.cyxcloud.s3.auth;
+
+import io.cyxcloud.s3.policy.core.Action;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+
+/**
+ * An action that the sender of a request must be allowed to perform.
+ *
+ * @param key the object key; null for a bucket action
+ * @param version the version id in the request, or null
+ * @param usesRequestValues whether the request's headers and parameters describe this action; false
+ *     for a copy source
+ * @param afterLookup whether {@link io.cyxcloud.s3.request.S3Call#authorizeFound} evaluates the
+ *     action again after the object lookup
+ * @param prefix the listing prefix, if it does not come from the request
+ * @param tags the object's tags; null before the lookup
+ */
+public record RequiredPermission(
+        Action action,
+        @Nullable String key,
+        @Nullable String version,
+        boolean usesRequestValues,
+        boolean afterLookup,
+        @Nullable String prefix,
+        @Nullable Map<String, String> tags) {
+    public RequiredPermission(
+            Action action,
+            @Nullable String key,
+            @Nullable String version,
+            boolean usesRequestValues) {
+        this(action, key, version, usesRequestValues, false, null, null);
+    }
+
+    public RequiredPermission {
+        if (action.onObject() != (key != null)) {
+            throw new IllegalArgumentException(action + " on " + key);
+        }
+    }
+
+    /** Returns the permission to list the keys that start with the given key. */
+    public static RequiredPermission forListing(String key) {
+        return new RequiredPermission(Action.LIST_BUCKET, null, null, false, false, key, null);
+    }
+
+    /** Returns a permission on an object other than the request's target. */
+    public static RequiredPermission onObject(Action action, String key, @Nullable String version) {
+        return new RequiredPermission(action, key, version, false);
+    }
+
+    /** Returns a copy that is evaluated again after the object lookup. */
+    public RequiredPermission deferredUntilLookup() {
+        return new RequiredPermission(action, key, version, usesRequestValues, true, prefix, tags);
+    }
+
+    /** Returns a copy for which policies see {@code versionId} as {@code s3:VersionId}. */
+    public RequiredPermission withVersion(String versionId) {
+        return new RequiredPermission(
+                action, key, versionId, usesRequestValues, afterLookup, prefix, tags);
+    }
+
+    /** Returns a copy with the object's tags. */
+    public RequiredPermission withTags(Map<String, String> objectTags) {
+        return new RequiredPermission(
+                action, key, version, usesRequestValues, afterLookup, prefix, objectTags);
+    }
+}

@@ -1,0 +1,117 @@
+package io.cyxcloud.s3.auth.core;
+
+import io.cyxcloud.events.identity.AccessKeyStatus;
+import io.cyxcloud.events.identity.EncryptedSecret;
+import io.cyxcloud.events.identity.IdentityEvent;
+import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
+import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
+import io.cyxcloud.events.identity.IdentityEvent.AccessKeyStatusChanged;
+import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
+import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
+import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
+import io.cyxcloud.events.identity.IdentityLimits;
+import io.cyxcloud.events.value.Quota;
+import io.cyxcloud.s3.policy.core.IdentityPolicies;
+import io.cyxcloud.s3.policy.core.IdentityPolicyStore;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Access keys, owner names and policies, folded from the identity events in log order. The decider
+ * limits the number of keys to {@link IdentityLimits#KEYS_MAX}. One thread applies events, and any
+ * thread may look up.
+ */
+public final class AccessKeys {
+    /** An existing access key. Its secret is encrypted, as in the log. */
+    public record StoredKey(
+            String accessKey,
+            EncryptedSecret secret,
+            String ownerId,
+            String userName,
+            AccessKeyStatus status) {}
+
+    private final Map<String, StoredKey> keys = new ConcurrentHashMap<>();
+    private final Map<String, String> displayNames = new ConcurrentHashMap<>();
+    private final Map<String, Quota> quotas = new ConcurrentHashMap<>();
+    private final IdentityPolicyStore entities = new IdentityPolicyStore();
+
+    /**
+     * Applies an event.
+     *
+     * @throws IllegalStateException if the event is inconsistent with the earlier ones
+     */
+    public void apply(IdentityEvent event) {
+        switch (event) {
+            case IdentityEvent.ForEntity about -> entities.apply(about);
+            case UserCreated created -> displayNames.put(created.ownerId(), created.displayName());
+            case UserDeleted deleted -> {
+                displayNames.remove(deleted.ownerId());
+                quotas.remove(deleted.ownerId());
+            }
+            case UserQuotaSet set -> quotas.put(set.ownerId(), set.quota());
+            case AccessKeyCreated created -> {
+                require(keys.size() < IdentityLimits.KEYS_MAX, event);
+                require(!keys.containsKey(created.accessKey()), event);
+                keys.put(
+                        created.accessKey(),
+                        new StoredKey(
+                                created.accessKey(),
+                                created.secret(),
+                                created.ownerId(),
+                                created.user(),
+                                AccessKeyStatus.ACTIVE));
+            }
+            case AccessKeyStatusChanged changed -> {
+                StoredKey stored = keys.get(changed.accessKey());
+                require(stored != null, event);
+                keys.put(changed.accessKey(), with(stored, changed.status()));
+            }
+            case AccessKeyDeleted deleted ->
+                    require(keys.remove(deleted.accessKey()) != null, event);
+        }
+    }
+
+    /** Returns the key if it exists and is active. */
+    public Optional<StoredKey> active(String accessKey) {
+        return Optional.ofNullable(keys.get(accessKey))
+                .filter(key -> key.status() == AccessKeyStatus.ACTIVE);
+    }
+
+    /** Returns the policies of the key's user and of that user's groups. */
+    public IdentityPolicies policies(StoredKey key) {
+        return entities.ofUser(key.userName(), key.ownerId());
+    }
+
+    /** Returns the policies of a role, or empty if no role has this name and id. */
+    public Optional<IdentityPolicies> role(String name, String id) {
+        return entities.ofRole(name, id);
+    }
+
+    /** Returns the display name of an owner, or null if there is no such user. */
+    public @Nullable String displayName(String ownerId) {
+        return displayNames.get(ownerId);
+    }
+
+    /** Returns the quota that applies to all buckets of an owner together. */
+    public Quota quota(String ownerId) {
+        return quotas.getOrDefault(ownerId, Quota.NONE);
+    }
+
+    private static StoredKey with(@Nullable StoredKey key, AccessKeyStatus status) {
+        if (key == null) {
+            throw new IllegalStateException("unknown access key");
+        }
+        return new StoredKey(key.accessKey(), key.secret(), key.ownerId(), key.userName(), status);
+    }
+
+    private static void require(boolean condition, IdentityEvent event) {
+        if (!condition) {
+            throw new IllegalStateException(
+                    "identity event is inconsistent with the current state: " + event);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.cyxcloud.s3.auth.core;
+
+import io.cyxcloud.s3.policy.core.IdentityPolicies;
+import io.cyxcloud.s3.policy.core.Requester;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An access key, its secret and the principal that it authenticates.
+ *
+ * @param ownerId the account that owns resources created with this key
+ * @param userName empty for the root key and for roles
+ * @param policies the principal's identity policies
+ * @param session the session of a temporary key; null for a long-term key
+ * @param root whether this is the configured root key, which may do everything
+ */
+public record Credential(
+        String accessKey,
+        String secretKey,
+        String ownerId,
+        String userName,
+        String displayName,
+        IdentityPolicies policies,
+        @Nullable Session session,
+        boolean root) {
+    public Credential {
+        if (accessKey.isBlank() || secretKey.isBlank() || ownerId.isBlank()) {
+            throw new IllegalArgumentException("a credential needs a key, a secret and an owner");
+        }
+    }
+
+    /** Returns the root credential from the configuration. */
+    public static Credential root(
+            String accessKey, String secretKey, String ownerId, String displayName) {
+        return new Credential(
+                accessKey, secretKey, ownerId, "", displayName, IdentityPolicies.NONE, null, true);
+    }
+
+    /** Returns the credential of a user without policies. */
+    public static Credential user(
+            String accessKey,
+            String secretKey,
+            String ownerId,
+            String userName,
+            String displayName) {
+        return new Credential(
+                accessKey,
+                secretKey,
+                ownerId,
+                userName,
+                displayName,
+                IdentityPolicies.NONE,
+                null,
+                false);
+    }
+
+    /** Returns a copy with the given identity policies. */
+    public Credential with(IdentityPolicies userPolicies) {
+        return new Credential(
+                accessKey, secretKey, ownerId, userName, displayName, userPolicies, session, root);
+    }
+
+    /** Returns a temporary credential for the same user, or for root. */
+    public Credential temporary(String otherKey, String otherSecret, Session of) {
+        return new Credential(
+                otherKey, otherSecret, ownerId, userName, displayName, policies, of, root);
+    }
+
+    /** Returns a temporary credential for a role. */
+    public static Credential role(
+            String accessKey,
+            String secretKey,
+            String ownerId,
+            Session session,
+            IdentityPolicies policies) {
+        return new Credential(
+                accessKey, secretKey, ownerId, "", session.role(), policies, session, false);
+    }
+
+    /** Returns the principal for policy evaluation. */
+    public Requester requester() {
+        return new Requester(ownerId, userName, session == null ? "" : session.role(), policies);
+    }
+
+    /** Returns the principal's ARN, as STS reports it. */
+    public String arn() {
+        if (session != null && session.hasRole()) {
+            return arn(ownerId, session.role(), session.name());
+        }
+        return "arn:aws:iam::" + ownerId + (root ? ":root" : ":user/" + userName);
+    }
+
+    /** Returns the ARN of an assumed-role session. */
+    public static String arn(String roleId, String role, String sessionName) {
+        return "arn:aws:sts::%s:assumed-role/%s/%s".formatted(roleId, role, sessionName);
+    }
+
+    /** Omits the secret. */
+    @Override
+    public String toString() {
+        return "Credential[" + accessKey + ", " + ownerId + "]";
+    }
+}

@@ -1,0 +1,74 @@
+package io.cyxcloud.s3.auth.core;
+
+import io.cyxcloud.events.value.Quota;
+import io.cyxcloud.s3.protocol.core.Owner;
+import io.cyxcloud.s3.protocol.core.S3Error;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
+
+/** Looks up access keys. Implementations are thread-safe and do not block. */
+public interface Credentials {
+    /**
+     * Returns the credential of an active access key.
+     *
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception ServiceUnavailable until the access keys
+     *     have been loaded
+     */
+    Optional<Credential> find(String accessKey);
+
+    /**
+     * Returns the credential of a temporary key.
+     *
+     * @param token the key's session token
+     * @param nowMs Unix ms
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception InvalidToken, ExpiredToken, or
+     *     ServiceUnavailable as for {@link #find}
+     */
+    default Credential temporary(String accessKey, String token, long nowMs) {
+        throw S3Error.INVALID_TOKEN.failure();
+    }
+
+    /**
+     * Returns the credential that a request names.
+     *
+     * @param token the session token; null for a long-term key
+     * @param nowMs Unix ms
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception InvalidAccessKeyId, InvalidToken,
+     *     ExpiredToken, or ServiceUnavailable as for {@link #find}
+     */
+    default Credential require(String accessKey, @Nullable String token, long nowMs) {
+        return token != null
+                ? temporary(accessKey, token, nowMs)
+                : find(accessKey)
+                        .orElseThrow(() ->
+                                S3Error.INVALID_ACCESS_KEY_ID
+                                        .failure()
+                                        .with("AWSAccessKeyId", accessKey));
+    }
+
+    /** Returns the owner. Its id serves as the display name if it has none. */
+    Owner owner(String ownerId);
+
+    /** Returns the quota that applies to all buckets of an owner together. */
+    default Quota quota(String ownerId) {
+        return Quota.NONE;
+    }
+
+    /** Returns credentials that contain only the root key. */
+    static Credentials of(Credential root) {
+        return new Credentials() {
+            @Override
+            public Optional<Credential> find(String accessKey) {
+                return accessKey.equals(root.accessKey()) ? Optional.of(root) : Optional.empty();
+            }
+
+            @Override
+            public Owner owner(String ownerId) {
+                return new Owner(
+                        ownerId, ownerId.equals(root.ownerId()) ? root.displayName() : ownerId);
+            }
+        };
+    }
+}

@@ -1,0 +1,20 @@
+package io.cyxcloud.s3.auth.core;
+
+/**
+ * The session behind a temporary access key.
+ *
+ * @param role the assumed role; empty for a session of the user itself
+ * @param name the session name that the client chose
+ * @param sourceKey the long-term access key that created the session and must remain valid; empty
+ *     for a role assumed with a web identity token
+ */
+public record Session(String role, String name, String sourceKey) {
+    public boolean hasRole() {
+        return !role.isEmpty();
+    }
+
+    /** Returns whether the session was created with a long-term access key. */
+    public boolean hasSource() {
+        return !sourceKey.isEmpty();
+    }
+}

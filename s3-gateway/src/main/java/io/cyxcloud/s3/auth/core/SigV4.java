@@ -1,0 +1,314 @@
+package io.cyxcloud.s3.auth.core;
+
+import io.cyxcloud.s3.protocol.core.CustomerKey;
+import io.cyxcloud.s3.protocol.core.Hashes;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.HttpDate;
+import io.cyxcloud.s3.protocol.core.IsoTime;
+import io.cyxcloud.s3.protocol.core.Query;
+import io.cyxcloud.s3.protocol.core.Regions;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.S3Error;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Verifies AWS Signature Version 4, in the Authorization header and in presigned URLs.
+ *
+ * @param regions the regions that a credential scope may name
+ */
+public record SigV4(Regions regions) {
+    public static final String ALGORITHM = "AWS4-HMAC-SHA256";
+
+    /** Maximum clock skew of a client, in either direction. */
+    public static final long SKEW_MS_MAX = 15 * 60 * 1000L;
+
+    /** A presigned URL is valid for at most a week. */
+    public static final long EXPIRES_SECONDS_MAX = 7 * 24 * 3600L;
+
+    private static final String SERVICE = "s3";
+
+    /**
+     * Services whose requests have a form body. They are global, so the signed region is ignored.
+     */
+    private static final Set<String> FORM_SERVICES = Set.of("iam", "sts");
+
+    private static final String CONTENT_SHA256 = "x-amz-content-sha256";
+
+    /**
+     * A request with a valid signature.
+     *
+     * @param payload how the body is signed; the caller must still verify the body
+     * @param signature the seed of the chunk signatures
+     */
+    public record Verified(
+            Credential credential,
+            PayloadMode payload,
+            SigningKey key,
+            SigningScope scope,
+            String amzDate,
+            String signature)
+            implements Authentication {}
+
+    /** Query parameters that mark a request as signed, by any signature version. */
+    private static final List<String> SIGNATURE_PARAMETERS =
+            List.of(
+                    "X-Amz-Algorithm",
+                    "X-Amz-Credential",
+                    CanonicalRequest.SIGNATURE_PARAMETER,
+                    "AWSAccessKeyId",
+                    "Signature");
+
+    /**
+     * Authenticates a request. A request without any signature fields is anonymous.
+     *
+     * @param nowMs the server time, Unix ms
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception if the signature is invalid
+     */
+    public Authentication authenticate(RequestHead head, Credentials credentials, long nowMs) {
+        boolean claimed =
+                authorization(head) != null
+                        || SIGNATURE_PARAMETERS.stream().anyMatch(head.query()::has);
+        return claimed
+                ? verify(head, credentials, nowMs)
+                : Authentication.Anonymous.of(head.headers().first(CONTENT_SHA256));
+    }
+
+    /**
+     * Verifies a request's signature.
+     *
+     * @param nowMs the server time, Unix ms
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception if the signature is invalid; AccessDenied
+     *     for an anonymous request
+     */
+    public Verified verify(RequestHead head, Credentials credentials, long nowMs) {
+        String authorization = authorization(head);
+        boolean presigned = head.query().has("X-Amz-Algorithm");
+        if (authorization == null && !presigned) {
+            if (head.query().has("Signature") && head.query().has("AWSAccessKeyId")) {
+                throw S3Error.INVALID_REQUEST.failure(
+                        "The authorization mechanism you have provided is not supported. Please"
+                                + " use AWS4-HMAC-SHA256.");
+            }
+            throw S3Error.ACCESS_DENIED.failure();
+        }
+        if (authorization != null && presigned) {
+            throw S3Error.INVALID_ARGUMENT.failure(
+                    "Only one auth mechanism allowed; only the X-Amz-Algorithm query parameter,"
+                            + " Signature query string parameter or the Authorization header"
+                            + " should be specified");
+        }
+        SignatureClaim claim =
+                authorization == null
+                        ? SignatureClaim.ofQuery(head.query())
+                        : SignatureClaim.ofHeader(authorization);
+        String amzDate =
+                presigned ? SignatureClaim.required(head.query(), "X-Amz-Date") : date(head);
+        checkScope(claim, amzDate);
+        checkTime(head.query(), presigned, amzDate, nowMs);
+        checkSignedHeaders(head.headers(), claim);
+        Credential credential = credential(head, claim, credentials, nowMs);
+        String payloadHash = payloadHash(head, presigned);
+        PayloadMode payload = PayloadMode.parse(payloadHash);
+        SigningKey key = claim.scope().key(credential.secretKey());
+        checkSignature(head, claim, payloadHash, amzDate, key);
+        return new Verified(credential, payload, key, claim.scope(), amzDate, claim.signature());
+    }
+
+    /** Returns the Authorization header, or null if it is absent or blank. */
+    private static @Nullable String authorization(RequestHead head) {
+        String header = head.headers().first("authorization");
+        return header == null || header.isBlank() ? null : header;
+    }
+
+    /**
+     * Verifies an IAM or STS request, whose signature covers its body.
+     *
+     * @param nowMs the server time, Unix ms
+     * @return the sender's credential
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception if the signature is invalid; AccessDenied
+     *     for an anonymous request
+     */
+    public Credential verifyForm(
+            RequestHead head, byte[] form, Credentials credentials, long nowMs) {
+        String authorization = authorization(head);
+        if (authorization == null) {
+            throw S3Error.ACCESS_DENIED.failure("Request is missing Authentication Token");
+        }
+        SignatureClaim claim = SignatureClaim.ofHeader(authorization);
+        String amzDate = date(head);
+        SigningScope scope = claim.scope();
+        if (!FORM_SERVICES.contains(scope.service())) {
+            throw SignatureClaim.malformed(
+                    false,
+                    "incorrect service \"%s\"; expecting one of %s"
+                            .formatted(scope.service(), FORM_SERVICES));
+        }
+        checkDate(claim, amzDate);
+        checkTime(head.query(), false, amzDate, nowMs);
+        checkSignedHeaders(head.headers(), claim);
+        Credential credential = credential(head, claim, credentials, nowMs);
+        String hash = Hashes.hex(Hashes.sha256().digest(form));
+        checkSignature(head, claim, hash, amzDate, scope.key(credential.secretKey()));
+        return credential;
+    }
+
+    private static Credential credential(
+            RequestHead head, SignatureClaim claim, Credentials credentials, long nowMs) {
+        String token =
+                claim.presigned()
+                        ? head.query().first("X-Amz-Security-Token")
+                        : head.headers().first("x-amz-security-token");
+        return credentials.require(claim.accessKey(), token, nowMs);
+    }
+
+    private static void checkSignature(
+            RequestHead head,
+            SignatureClaim claim,
+            String payloadHash,
+            String amzDate,
+            SigningKey key) {
+        String canonical = CanonicalRequest.of(head, claim.signedHeaders(), payloadHash);
+        String toSign = CanonicalRequest.stringToSign(canonical, amzDate, claim.scope());
+        if (!Hashes.constantTimeEquals(key.sign(toSign), claim.signature())) {
+            throw S3Error.SIGNATURE_DOES_NOT_MATCH
+                    .failure()
+                    .with("AWSAccessKeyId", claim.accessKey())
+                    .with("StringToSign", toSign)
+                    .with("SignatureProvided", claim.signature())
+                    .with("CanonicalRequest", CustomerKey.redact(canonical));
+        }
+    }
+
+    private static String payloadHash(RequestHead head, boolean presigned) {
+        @Nullable String value = head.headers().first(CONTENT_SHA256);
+        if (value != null) {
+            return value;
+        }
+        if (!presigned) {
+            throw S3Error.INVALID_REQUEST.failure(
+                    "Missing required header for this request: x-amz-content-sha256");
+        }
+        value = head.query().first("X-Amz-Content-Sha256");
+        return value == null ? PayloadMode.UNSIGNED : value;
+    }
+
+    /** Returns the request time as {@code yyyyMMdd'T'HHmmss'Z'}, from x-amz-date or else Date. */
+    private static String date(RequestHead head) {
+        String amzDate = head.headers().first("x-amz-date");
+        if (amzDate != null) {
+            return amzDate;
+        }
+        String date = head.headers().first("date");
+        Long atMs = date == null ? null : HttpDate.parse(date);
+        if (atMs != null) {
+            return AmzDate.format(atMs);
+        }
+        if (date != null && AmzDate.parse(date) != null) {
+            return date;
+        }
+        throw S3Error.ACCESS_DENIED.failure(
+                "AWS authentication requires a valid Date or x-amz-date header");
+    }
+
+    private void checkScope(SignatureClaim claim, String amzDate) {
+        SigningScope scope = claim.scope();
+        if (!regions.has(scope.region())) {
+            throw SignatureClaim.malformed(
+                            claim.presigned(),
+                            "the region '%s' is wrong; expecting '%s'"
+                                    .formatted(scope.region(), regions.own()))
+                    .with("Region", regions.own());
+        }
+        if (!scope.service().equals(SERVICE)) {
+            throw SignatureClaim.malformed(
+                    claim.presigned(),
+                    "incorrect service \"%s\". This endpoint belongs to \"s3\"."
+                            .formatted(scope.service()));
+        }
+        checkDate(claim, amzDate);
+    }
+
+    private static void checkDate(SignatureClaim claim, String amzDate) {
+        String date = claim.scope().date();
+        if (!amzDate.startsWith(date)) {
+            throw SignatureClaim.malformed(
+                    claim.presigned(),
+                    "Invalid credential date \"%s\". This date is not the same as X-Amz-Date: \"%s\"."
+                            .formatted(date, amzDate));
+        }
+    }
+
+    private static void checkTime(Query query, boolean presigned, String amzDate, long nowMs) {
+        Long signedAtMs = AmzDate.parse(amzDate);
+        if (signedAtMs == null) {
+            throw presigned
+                    ? S3Error.AUTHORIZATION_QUERY_PARAMETERS_ERROR.failure(
+                            "X-Amz-Date must be in the ISO8601 Long Format"
+                                    + " \"yyyyMMdd'T'HHmmss'Z'\"")
+                    : S3Error.ACCESS_DENIED.failure(
+                            "AWS authentication requires a valid Date or x-amz-date header");
+        }
+        if (presigned) {
+            checkExpiry(query, signedAtMs, nowMs);
+        } else if (Math.abs(nowMs - signedAtMs) > SKEW_MS_MAX) {
+            throw S3Error.REQUEST_TIME_TOO_SKEWED
+                    .failure()
+                    .with("RequestTime", amzDate)
+                    .with("ServerTime", IsoTime.format(nowMs))
+                    .with("MaxAllowedSkewMilliseconds", Long.toString(SKEW_MS_MAX));
+        }
+    }
+
+    private static void checkExpiry(Query query, long signedAtMs, long nowMs) {
+        String text = SignatureClaim.required(query, "X-Amz-Expires");
+        long seconds;
+        try {
+            seconds = Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw S3Error.AUTHORIZATION_QUERY_PARAMETERS_ERROR.failure(
+                    "X-Amz-Expires should be a number");
+        }
+        if (seconds < 0) {
+            throw S3Error.ACCESS_DENIED.failure("X-Amz-Expires must be non-negative");
+        }
+        if (seconds > EXPIRES_SECONDS_MAX) {
+            throw S3Error.ACCESS_DENIED.failure(
+                    "X-Amz-Expires must be less than a week (in seconds); that is, the given"
+                            + " X-Amz-Expires must be less than 604800 seconds");
+        }
+        if (signedAtMs - nowMs > SKEW_MS_MAX) {
+            throw S3Error.ACCESS_DENIED.failure("Request is not yet valid");
+        }
+        if (nowMs > signedAtMs + seconds * 1000) {
+            throw S3Error.ACCESS_DENIED
+                    .failure("Request has expired")
+                    .with("X-Amz-Expires", text)
+                    .with("Expires", IsoTime.format(signedAtMs + seconds * 1000))
+                    .with("ServerTime", IsoTime.format(nowMs));
+        }
+    }
+
+    private static boolean mustBeSigned(String name) {
+        return name.equals("host") || name.startsWith("x-amz-") || name.startsWith("x-cyx-");
+    }
+
+    /** Requires that Host and all x-amz-* and x-cyx-* headers are signed. */
+    private static void checkSignedHeaders(Headers headers, SignatureClaim claim) {
+        List<String> missing =
+                headers.names().stream()
+                        .filter(SigV4::mustBeSigned)
+                        // this header's value is part of the canonical request anyway
+                        .filter(name -> !(claim.presigned() && name.equals(CONTENT_SHA256)))
+                        .filter(name -> !claim.signedHeaders().contains(name))
+                        .toList();
+        if (!missing.isEmpty()) {
+            throw S3Error.ACCESS_DENIED
+                    .failure("There were headers present in the request which were not signed")
+                    .with("HeadersNotSigned", String.join(", ", missing));
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Caches of bucket settings. */
+@NullMarked
+package io.cyxcloud.s3.cache;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Gateway configuration. */
+@NullMarked
+package io.cyxcloud.s3.config;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-package io.cyxcloud.s3.core;
-
-/**
- * The owner of a bucket or object, as shown in responses.
- */
-public record Owner(String id, String displayName) {}

@@ -1,0 +1,139 @@
+package io.cyxcloud.s3.cors;
+
+import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.memory.BoundedMaps;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.s3.cors.core.CorsRules;
+import io.cyxcloud.s3.protocol.core.Addressing.Resource;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.ObjectNames;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.Reply;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Handles CORS preflights and adds CORS headers to responses. Preflights are unauthenticated, so
+ * each bucket's rules, or their absence, are cached briefly. Thread-safe.
+ */
+public final class CorsHandler {
+    private static final int BUCKETS_MAX = 10_000;
+
+    /** The longest that a change made through another gateway can go unnoticed. */
+    private static final Duration CACHE_TTL = Duration.ofSeconds(2);
+
+    private static final String ORIGIN = "origin";
+    private static final String METHOD = "access-control-request-method";
+    private static final String HEADERS = "access-control-request-headers";
+
+    private final Backend backend;
+
+    private record CacheEntry(Optional<CorsRules> rules, long untilNs) {}
+
+    private final Map<String, CacheEntry> cache = // guarded by itself
+            BoundedMaps.fifo(BUCKETS_MAX);
+
+    public CorsHandler(Backend backend) {
+        this.backend = backend;
+    }
+
+    /**
+     * Handles a preflight request.
+     *
+     * @throws S3Exception BadRequest, AccessForbidden
+     */
+    public Reply preflight(RequestHead head, Resource resource) {
+        Headers headers = head.headers();
+        String origin = headers.first(ORIGIN);
+        if (origin == null) {
+            throw S3Error.BAD_REQUEST.failure(
+                    "Insufficient information. Origin request header needed.");
+        }
+        String method = headers.first(METHOD);
+        if (method == null) {
+            throw S3Error.BAD_REQUEST.failure("Invalid Access-Control-Request-Method: null");
+        }
+        // the same error applies if the bucket does not exist
+        CorsRules rules =
+                rules(resource.bucket()).orElseThrow(() -> S3Error.ACCESS_FORBIDDEN.failure());
+        List<String> requestedHeaders = CorsRules.names(headers.first(HEADERS));
+        CorsRules.Rule rule =
+                rules.find(origin, method, requestedHeaders)
+                        .orElseThrow(() ->
+                                S3Error.ACCESS_FORBIDDEN.failure(
+                                        "CORSResponse: This CORS request is not allowed."
+                                                + " This is usually because the evaluation"
+                                                + " of Origin, request method /"
+                                                + " Access-Control-Request-Method or"
+                                                + " Access-Control-Request-Headers are not"
+                                                + " whitelisted by the resource's CORS"
+                                                + " spec."));
+        Map<String, String> responseHeaders = new TreeMap<>(rule.responseHeaders(origin));
+        if (!requestedHeaders.isEmpty()) {
+            responseHeaders.put(
+                    "Access-Control-Allow-Headers", String.join(", ", requestedHeaders));
+        }
+        return new Reply.Empty(200, responseHeaders);
+    }
+
+    /**
+     * Returns the CORS headers for any response to this request; empty without an Origin or a
+     * matching rule.
+     */
+    public Map<String, String> headers(RequestHead head, Resource resource) {
+        String origin = head.headers().first(ORIGIN);
+        if (origin == null) {
+            return Map.of();
+        }
+        String announced =
+                head.headers()
+                        .first(METHOD); // S3 honors this preflight header on ordinary requests too
+        String method = announced == null ? head.method() : announced;
+        try {
+            return rules(resource.bucket())
+                    .flatMap(rules -> rules.find(origin, method, List.of()))
+                    .map(rule -> rule.responseHeaders(origin))
+                    .orElse(Map.of());
+        } catch (MetadataUnavailableException e) {
+            return Map.of(); // the request itself may still succeed
+        }
+    }
+
+    /** Invalidates a bucket's entry after this gateway changed its rules. */
+    public void invalidate(String bucket) {
+        synchronized (cache) {
+            cache.remove(bucket);
+        }
+    }
+
+    private Optional<CorsRules> rules(@Nullable String bucket) {
+        if (bucket == null || !ObjectNames.isBucketName(bucket)) {
+            return Optional.empty();
+        }
+        long nowNs = System.nanoTime();
+        synchronized (cache) {
+            CacheEntry cached = cache.get(bucket);
+            if (cached != null && cached.untilNs - nowNs > 0) {
+                return cached.rules;
+            }
+        }
+        Optional<CorsRules> rules =
+                backend.metadata()
+                        .staleOk()
+                        .setting(bucket, BucketSetting.CORS)
+                        .map(row -> CorsRules.parse(row.document().toArray()));
+        synchronized (cache) {
+            cache.put(bucket, new CacheEntry(rules, nowNs + CACHE_TTL.toNanos()));
+        }
+        return rules;
+    }
+}

@@ -1,0 +1,119 @@
+package io.cyxcloud.s3.delivery;
+
+import io.cyxcloud.events.object.Acl;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.StreamOrigin;
+import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.ingest.api.BodySource;
+import io.cyxcloud.s3.body.DigestingSource;
+import io.cyxcloud.s3.object.ObjectBodies;
+import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.S3ErrorMapper;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Writes gateway-generated objects, such as access logs and inventory reports, to buckets. These
+ * writes are not client requests, so they do not appear in access logs.
+ */
+public final class SystemObjectWriter {
+    private final Backend backend;
+    private final @Nullable Acl acl;
+
+    /** Creates a writer whose objects are private to the bucket owner. */
+    public SystemObjectWriter(Backend backend) {
+        this(backend, null);
+    }
+
+    private SystemObjectWriter(Backend backend, @Nullable Acl acl) {
+        this.backend = backend;
+        this.acl = acl;
+    }
+
+    /** Returns a copy that applies this ACL. Null means private to the bucket owner. */
+    public SystemObjectWriter withAcl(@Nullable Acl list) {
+        return new SystemObjectWriter(backend, list);
+    }
+
+    /** Returns the target bucket, or null if it no longer exists or has a different owner. */
+    @Nullable
+    public BucketRow target(String bucket, String owner) {
+        return backend.metadata()
+                .bucket(bucket)
+                .filter(row -> row.owner().equals(owner))
+                .orElse(null);
+    }
+
+    /**
+     * Writes an object.
+     *
+     * @param lengthBytes the body length, or {@link io.cyxcloud.s3.body.RequestBody#UNKNOWN_LENGTH}
+     *     to read until the end
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception if the write is rejected
+     */
+    public ObjectVersion write(
+            BucketRow target,
+            String key,
+            String contentType,
+            BodySource body,
+            long lengthBytes,
+            WriteCondition condition)
+            throws IOException {
+        Map<String, String> headers = Map.of("content-type", contentType);
+        StreamOrigin origin =
+                new StreamOrigin(target.name(), key, null, 0, headers, Map.of(), Map.of(), null);
+        DigestingSource digesting = new DigestingSource(body, Set.of());
+        ObjectBody stored =
+                ObjectBodies.store(
+                        backend.withOrigin(origin),
+                        backend.regions().bind(StorageClass.STANDARD, target.location()),
+                        digesting,
+                        lengthBytes);
+        ObjectVersion version =
+                new ObjectVersion(
+                                backend.versionId(),
+                                stored.lengthBytes(),
+                                digesting.digests().md5(),
+                                backend.nowMs().getAsLong(),
+                                StorageClass.STANDARD.name(),
+                                headers,
+                                Map.of(),
+                                Map.of(),
+                                stored)
+                        .withAcl(acl);
+        var _ =
+                S3ErrorMapper.written(
+                        backend.metadata()
+                                .execute(
+                                        new CommitObject(
+                                                backend.commandId(),
+                                                target.bucket(),
+                                                key,
+                                                version,
+                                                condition)));
+        return version;
+    }
+
+    /** Writes an object from a byte array. */
+    public ObjectVersion write(
+            BucketRow target, String key, String contentType, byte[] body, WriteCondition condition)
+            throws IOException {
+        ByteBuffer remaining = ByteBuffer.wrap(body);
+        return write(
+                target,
+                key,
+                contentType,
+                into -> remaining.hasRemaining() ? ObjectBodies.move(remaining, into) : -1,
+                body.length,
+                condition);
+    }
+}

@@ -1,0 +1,398 @@
+package io.cyxcloud.s3.dispatch;
+
+import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.s3.acl.BucketOwnership;
+import io.cyxcloud.s3.acl.GetAcl;
+import io.cyxcloud.s3.acl.PutAcl;
+import io.cyxcloud.s3.auth.BucketAccessCache;
+import io.cyxcloud.s3.auth.RequestAuthorizer;
+import io.cyxcloud.s3.auth.core.AccessKeyLimiter;
+import io.cyxcloud.s3.auth.core.Authentication;
+import io.cyxcloud.s3.auth.core.SigV4;
+import io.cyxcloud.s3.body.RequestBody;
+import io.cyxcloud.s3.bucket.CreateBucket;
+import io.cyxcloud.s3.bucket.DeleteBucket;
+import io.cyxcloud.s3.bucket.GetBucketLocation;
+import io.cyxcloud.s3.bucket.GetBucketSetting;
+import io.cyxcloud.s3.bucket.HeadBucket;
+import io.cyxcloud.s3.bucket.ListBuckets;
+import io.cyxcloud.s3.bucket.PutBucketSetting;
+import io.cyxcloud.s3.cors.CorsHandler;
+import io.cyxcloud.s3.cors.core.CorsRules;
+import io.cyxcloud.s3.encryption.core.BucketProtection;
+import io.cyxcloud.s3.inventory.InventoryConfigurations;
+import io.cyxcloud.s3.lifecycle.LifecycleConfiguration;
+import io.cyxcloud.s3.listing.ListObjectVersions;
+import io.cyxcloud.s3.listing.ListObjects;
+import io.cyxcloud.s3.listing.ListObjectsV2;
+import io.cyxcloud.s3.lock.ObjectLegalHold;
+import io.cyxcloud.s3.lock.ObjectLockConfiguration;
+import io.cyxcloud.s3.lock.ObjectRetention;
+import io.cyxcloud.s3.logging.BucketLogging;
+import io.cyxcloud.s3.multipart.AbortMultipartUpload;
+import io.cyxcloud.s3.multipart.CompleteMultipartUpload;
+import io.cyxcloud.s3.multipart.CreateMultipartUpload;
+import io.cyxcloud.s3.multipart.ListMultipartUploads;
+import io.cyxcloud.s3.multipart.ListParts;
+import io.cyxcloud.s3.multipart.UploadPartCopy;
+import io.cyxcloud.s3.multipart.UploadPartHandler;
+import io.cyxcloud.s3.notification.NotificationConfiguration;
+import io.cyxcloud.s3.object.CopyObject;
+import io.cyxcloud.s3.object.DeleteObject;
+import io.cyxcloud.s3.object.DeleteObjects;
+import io.cyxcloud.s3.object.GetObject;
+import io.cyxcloud.s3.object.GetObjectAttributes;
+import io.cyxcloud.s3.object.HeadObject;
+import io.cyxcloud.s3.object.PutObject;
+import io.cyxcloud.s3.operations.core.ApiRequest;
+import io.cyxcloud.s3.operations.core.S3Api;
+import io.cyxcloud.s3.policy.BucketPolicyDocument;
+import io.cyxcloud.s3.post.PostObject;
+import io.cyxcloud.s3.post.core.PostSignature;
+import io.cyxcloud.s3.protocol.core.Addressing;
+import io.cyxcloud.s3.protocol.core.Addressing.Resource;
+import io.cyxcloud.s3.protocol.core.Operation;
+import io.cyxcloud.s3.protocol.core.Peer;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.quota.QuotaEnforcer;
+import io.cyxcloud.s3.request.AccountService;
+import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.BucketSettingHandler;
+import io.cyxcloud.s3.request.DefaultEncryptionCache;
+import io.cyxcloud.s3.request.OperationHandler;
+import io.cyxcloud.s3.request.Reply;
+import io.cyxcloud.s3.request.RequestContext;
+import io.cyxcloud.s3.request.RequiredPermissions;
+import io.cyxcloud.s3.request.S3Call;
+import io.cyxcloud.s3.request.S3ErrorMapper;
+import io.cyxcloud.s3.request.StaleOk;
+import io.cyxcloud.s3.tagging.ObjectTags;
+import io.cyxcloud.s3.tagging.core.Tagging;
+import io.cyxcloud.s3.versioning.BucketVersioningHandler;
+import io.cyxcloud.s3.website.WebsiteHandler;
+import io.cyxcloud.s3.website.core.WebsiteParser;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Authenticates a request, resolves and authorizes its operation, and runs the handler.
+ * Thread-safe.
+ */
+public final class S3Dispatcher {
+    /** The operations that no policy can allow to anonymous senders, as in S3. */
+    private static final Set<Operation> AUTHENTICATED_ONLY =
+            EnumSet.of(
+                    Operation.LIST_BUCKETS,
+                    Operation.CREATE_BUCKET,
+                    Operation.CREATE_MULTIPART_UPLOAD,
+                    Operation.COPY_OBJECT,
+                    Operation.UPLOAD_PART_COPY);
+
+    /**
+     * The operations that have no existing bucket, and POST Object, which is authorized after its
+     * form is read.
+     */
+    private static final Set<Operation> WITHOUT_BUCKET_CHECK =
+            EnumSet.of(Operation.LIST_BUCKETS, Operation.CREATE_BUCKET, Operation.POST_OBJECT);
+
+    /** The operations that change a bucket's access rules. */
+    private static final Set<Operation> CHANGES_ACCESS =
+            EnumSet.of(
+                    Operation.BUCKET_POLICY,
+                    Operation.PUBLIC_ACCESS_BLOCK,
+                    Operation.OWNERSHIP_CONTROLS,
+                    Operation.PUT_BUCKET_ACL,
+                    Operation.CREATE_BUCKET);
+
+    private final SigV4 signatures;
+    private final Addressing addressing;
+    private final Backend backend;
+    private final @Nullable AccountService accounts;
+    private final CorsHandler cors;
+    private final BucketAccessCache policies;
+    private final DefaultEncryptionCache encryption;
+    private final QuotaEnforcer quotas;
+    private final WebsiteHandler websites;
+    private final AccessKeyLimiter limits;
+    private final Map<Operation, OperationHandler> handlers = new EnumMap<>(Operation.class);
+
+    public S3Dispatcher(Addressing addressing, Backend backend) {
+        this(addressing, backend, null, new AccessKeyLimiter(0, 0));
+    }
+
+    /**
+     * Creates a dispatcher that also serves an account API on the same endpoint.
+     *
+     * @param accounts the account API, or null
+     */
+    public S3Dispatcher(
+            Addressing addressing,
+            Backend backend,
+            @Nullable AccountService accounts,
+            AccessKeyLimiter limits) {
+        this.accounts = accounts;
+        this.limits = limits;
+        this.signatures = new SigV4(backend.regions());
+        this.addressing = addressing;
+        this.backend = backend;
+        this.cors = new CorsHandler(backend);
+        this.policies = new BucketAccessCache(backend.metadata());
+        this.encryption = new DefaultEncryptionCache(backend.metadata());
+        this.quotas = new QuotaEnforcer(backend.metadata(), backend.credentials());
+        this.websites = new WebsiteHandler(backend, this::dispatch);
+        for (Operation operation : Operation.values()) {
+            handlers.put(operation, handler(operation));
+        }
+        handlers.put(
+                Operation.POST_OBJECT,
+                new PostObject(new PostSignature(backend.regions()), this::dispatch));
+    }
+
+    /**
+     * Handles a request and returns its response. Blocks until done.
+     *
+     * @param peer the client connection
+     * @param context receives facts about the request, even if it is rejected
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception if the request is rejected; {@link
+     *     S3ErrorMapper#toS3Exception} maps other exceptions to S3 errors
+     */
+    public Reply dispatch(RequestHead head, RequestBody body, Peer peer, RequestContext context)
+            throws IOException {
+        String host = head.headers().first("host");
+        String site = addressing.website(host);
+        if (site != null) {
+            return serveWebsite(head, site, body, peer, context);
+        }
+        Resource resource = addressing.resolve(host, head.path());
+        context.set(resource);
+        if (accounts != null && resource.bucket() == null && head.method().equals("POST")) {
+            return accounts.handle(head, body, peer, context);
+        }
+        if (head.method().equals("OPTIONS")) {
+            return cors.preflight(head, resource);
+        }
+        Authentication signature =
+                signatures.authenticate(head, backend.credentials(), backend.nowMs().getAsLong());
+        Map<String, String> corsHeaders = cors.headers(head, resource);
+        try {
+            return dispatch(head, resource, signature, body, peer, context).with(corsHeaders);
+        } catch (IOException | RuntimeException e) {
+            S3Exception rejected = corsHeaders.isEmpty() ? null : S3ErrorMapper.toS3Exception(e);
+            if (rejected == null) {
+                throw e;
+            }
+            throw rejected.withHeaders(
+                    merged(
+                            rejected.headers(),
+                            corsHeaders)); // error responses need CORS headers too
+        }
+    }
+
+    private Reply serveWebsite(
+            RequestHead head, String bucket, RequestBody body, Peer peer, RequestContext context)
+            throws IOException {
+        String path = head.path().replaceFirst("^/", "");
+        Resource resource = new Resource(bucket, path.isEmpty() ? null : path);
+        context.set(resource);
+        if (head.method().equals("OPTIONS")) {
+            return cors.preflight(head, resource);
+        }
+        Reply page = websites.serve(head, bucket, path, body, peer, context);
+        context.set(resource); // report the requested path, not the index or error document
+        return page.with(cors.headers(head, resource));
+    }
+
+    private Reply dispatch(
+            RequestHead sent,
+            Resource resource,
+            Authentication signature,
+            RequestBody body,
+            Peer peer,
+            RequestContext context)
+            throws IOException {
+        ApiRequest request = S3Api.resolve(sent, resource);
+        RequestHead head = request.head();
+        Operation operation = request.operation();
+        context.set(operation);
+        context.set(resource);
+        context.set(signature);
+        context.begin(limits);
+        OperationHandler handler = handlers.get(operation);
+        if (handler == null) {
+            throw new IllegalStateException(operation + " has no handler");
+        }
+        boolean staleOk = StaleOk.of(head, operation);
+        RequestAuthorizer access =
+                new RequestAuthorizer(
+                        policies, signature, head, peer, backend.nowMs().getAsLong(), staleOk);
+        S3Call call =
+                new S3Call(
+                        request.api(),
+                        head,
+                        resource,
+                        signature,
+                        body,
+                        staleOk ? backend.staleOk() : backend,
+                        access,
+                        RequiredPermissions.of(operation, head, resource.key()),
+                        encryption,
+                        quotas,
+                        context);
+        authorize(call, operation);
+        request.api().checkHeaders(head.headers(), bodyBytesMin(request, body));
+        Reply reply = invoke(call, operation, handler);
+        invalidateCaches(call, operation);
+        return reply;
+    }
+
+    /** Chunked and HTTP/2 bodies have no Content-Length, so only a read can detect them. */
+    private static long bodyBytesMin(ApiRequest request, RequestBody body) throws IOException {
+        return request.api().rejectsBody() && body.isSelfDelimiting()
+                ? body.read(ByteBuffer.allocate(1))
+                : body.lengthBytes();
+    }
+
+    /**
+     * Authorizes the request before its handler runs. The handlers' own bucket lookups would be too
+     * late.
+     */
+    private static void authorize(S3Call call, Operation operation) {
+        if (AUTHENTICATED_ONLY.contains(operation)) {
+            var _ = call.caller();
+        }
+        if (WITHOUT_BUCKET_CHECK.contains(operation)) {
+            call.requireNotDenied();
+        } else {
+            call.require(call.permissions());
+        }
+    }
+
+    private static Reply invoke(S3Call call, Operation operation, OperationHandler handler)
+            throws IOException {
+        boolean copies =
+                operation == Operation.COPY_OBJECT || operation == Operation.UPLOAD_PART_COPY;
+        try {
+            return handler.handle(call);
+        } catch (S3Exception e) {
+            String key = call.resource().key();
+            throw copies || key == null ? e : call.maskNotFound(e, call.bucketName(), key);
+        }
+    }
+
+    private void invalidateCaches(S3Call call, Operation operation) {
+        if (operation == Operation.BUCKET_CORS) {
+            cors.invalidate(call.bucketName());
+        }
+        if (operation == Operation.BUCKET_WEBSITE) {
+            websites.invalidate(call.bucketName());
+        }
+        if (operation == Operation.BUCKET_ENCRYPTION) {
+            encryption.invalidate(call.bucketName());
+        }
+        if (CHANGES_ACCESS.contains(operation)) {
+            policies.invalidate(call.bucketName());
+        }
+    }
+
+    private static Map<String, String> merged(Map<String, String> base, Map<String, String> more) {
+        Map<String, String> all = new TreeMap<>(base);
+        all.putAll(more);
+        return all;
+    }
+
+    private static Function<S3Call, String> missing(S3Error error) {
+        return call -> {
+            throw error.failure().with("BucketName", call.bucketName());
+        };
+    }
+
+    /**
+     * Creates an operation's handler. The constructor replaces POST Object's, which needs this
+     * dispatcher.
+     */
+    private static OperationHandler handler(Operation operation) {
+        return switch (operation) {
+            case LIST_BUCKETS -> new ListBuckets();
+            case CREATE_BUCKET -> new CreateBucket();
+            case HEAD_BUCKET -> new HeadBucket();
+            case DELETE_BUCKET -> new DeleteBucket();
+            case GET_BUCKET_LOCATION -> new GetBucketLocation();
+            case GET_BUCKET_ACL, GET_OBJECT_ACL -> new GetAcl();
+            case PUT_BUCKET_ACL, PUT_OBJECT_ACL -> new PutAcl();
+            case GET_OBJECT_ATTRIBUTES -> new GetObjectAttributes();
+            case BUCKET_VERSIONING -> new BucketVersioningHandler();
+            case BUCKET_TAGGING ->
+                    new BucketSettingHandler(
+                            BucketSetting.TAGGING,
+                            document ->
+                                    Tagging.document(
+                                            Tagging.parse(document, Tagging.BUCKET_TAGS_MAX)),
+                            missing(S3Error.NO_SUCH_TAG_SET),
+                            204);
+            case BUCKET_CORS ->
+                    new BucketSettingHandler(
+                            BucketSetting.CORS,
+                            document -> CorsRules.parse(document).document(),
+                            missing(S3Error.NO_SUCH_CORS_CONFIGURATION),
+                            200);
+            case BUCKET_LIFECYCLE -> new LifecycleConfiguration();
+            case BUCKET_ENCRYPTION ->
+                    new BucketSettingHandler(
+                            BucketSetting.ENCRYPTION,
+                            BucketProtection::encryption,
+                            missing(S3Error.NO_SUCH_ENCRYPTION_CONFIGURATION),
+                            200);
+            case PUBLIC_ACCESS_BLOCK ->
+                    new BucketSettingHandler(
+                            BucketSetting.PUBLIC_ACCESS_BLOCK,
+                            BucketProtection::publicAccessBlock,
+                            missing(S3Error.NO_SUCH_PUBLIC_ACCESS_BLOCK),
+                            200);
+            case OWNERSHIP_CONTROLS -> new BucketOwnership();
+            case BUCKET_POLICY -> new BucketPolicyDocument();
+            case GET_BUCKET_POLICY_STATUS -> BucketPolicyDocument::status;
+            case OBJECT_LOCK_CONFIGURATION -> new ObjectLockConfiguration();
+            case BUCKET_NOTIFICATION -> new NotificationConfiguration();
+            case BUCKET_LOGGING -> new BucketLogging();
+            case BUCKET_WEBSITE ->
+                    new BucketSettingHandler(
+                            BucketSetting.WEBSITE,
+                            WebsiteParser::check,
+                            missing(S3Error.NO_SUCH_WEBSITE_CONFIGURATION),
+                            200);
+            case BUCKET_INVENTORY -> new InventoryConfigurations();
+            case GET_BUCKET_SETTING -> new GetBucketSetting();
+            case PUT_BUCKET_SETTING -> new PutBucketSetting();
+            case LIST_OBJECTS -> new ListObjects();
+            case LIST_OBJECTS_V2 -> new ListObjectsV2();
+            case LIST_OBJECT_VERSIONS -> new ListObjectVersions();
+            case LIST_MULTIPART_UPLOADS -> new ListMultipartUploads();
+            case DELETE_OBJECTS -> new DeleteObjects();
+            case PUT_OBJECT, POST_OBJECT -> new PutObject();
+            case COPY_OBJECT -> new CopyObject();
+            case GET_OBJECT -> new GetObject();
+            case HEAD_OBJECT -> new HeadObject();
+            case DELETE_OBJECT -> new DeleteObject();
+            case OBJECT_TAGGING -> new ObjectTags();
+            case OBJECT_RETENTION -> new ObjectRetention();
+            case OBJECT_LEGAL_HOLD -> new ObjectLegalHold();
+            case CREATE_MULTIPART_UPLOAD -> new CreateMultipartUpload();
+            case UPLOAD_PART -> new UploadPartHandler();
+            case UPLOAD_PART_COPY -> new UploadPartCopy();
+            case COMPLETE_MULTIPART_UPLOAD -> new CompleteMultipartUpload();
+            case ABORT_MULTIPART_UPLOAD -> new AbortMultipartUpload();
+            case LIST_PARTS -> new ListParts();
+        };
+    }
+}

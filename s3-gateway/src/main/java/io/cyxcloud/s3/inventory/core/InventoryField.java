@@ -1,0 +1,124 @@
+package io.cyxcloud.s3.inventory.core;
+
+import io.cyxcloud.events.object.Encryption;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.value.LockMode;
+import io.cyxcloud.events.value.Retention;
+import io.cyxcloud.s3.protocol.core.IsoTime;
+import io.cyxcloud.s3.protocol.core.S3Error;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** The optional columns of an inventory report, in S3's order. */
+enum InventoryField {
+    SIZE("Size", (e, _) -> e.deleteMarker() ? "" : Long.toString(e.sizeBytes())),
+    LAST_MODIFIED_DATE("LastModifiedDate", (e, _) -> IsoTime.format(e.modifiedMs())),
+    ETAG("ETag", (e, _) -> e.etag()),
+    STORAGE_CLASS("StorageClass", (e, _) -> e.storageClass()),
+    IS_MULTIPART_UPLOADED(
+            "IsMultipartUploaded",
+            (e, _) -> e.deleteMarker() ? "" : Boolean.toString(e.etag().contains("-"))),
+    /** Always empty: replication is not implemented. */
+    REPLICATION_STATUS("ReplicationStatus", (_, _) -> ""),
+    ENCRYPTION_STATUS("EncryptionStatus", version -> encryption(version.encryption())),
+    OBJECT_LOCK_RETAIN_UNTIL_DATE(
+            "ObjectLockRetainUntilDate",
+            version ->
+                    version.retention() == null
+                            ? ""
+                            : IsoTime.format(version.retention().untilMs())),
+    OBJECT_LOCK_MODE("ObjectLockMode", version -> mode(version.retention())),
+    OBJECT_LOCK_LEGAL_HOLD_STATUS(
+            "ObjectLockLegalHoldStatus", version -> version.legalHold() ? "On" : "Off"),
+    /** Always empty: there are no access tiers. */
+    INTELLIGENT_TIERING_ACCESS_TIER("IntelligentTieringAccessTier", (_, _) -> ""),
+    BUCKET_KEY_STATUS(
+            "BucketKeyStatus",
+            version ->
+                    version.encryption() instanceof Encryption.KmsEncryption named
+                                    && named.bucketKey()
+                            ? "ENABLED"
+                            : "DISABLED"),
+    CHECKSUM_ALGORITHM(
+            "ChecksumAlgorithm",
+            version -> String.join(" ", new TreeSet<>(version.checksums().keySet()))),
+    OBJECT_OWNER("ObjectOwner", (e, bucketOwner) -> e.owner() == null ? bucketOwner : e.owner());
+
+    private final String text;
+    private final boolean requiresLookup;
+
+    @SuppressWarnings("ImmutableEnumChecker") // the functions above have no state
+    private final BiFunction<InventoryEntry, String, String> value;
+
+    InventoryField(String text, BiFunction<InventoryEntry, String, String> value) {
+        this.text = text;
+        this.requiresLookup = false;
+        this.value = value;
+    }
+
+    /** Creates a field whose value is not available from listings. */
+    InventoryField(String text, Function<ObjectVersion, String> value) {
+        this.text = text;
+        this.requiresLookup = true;
+        this.value = (e, _) -> e.version() == null ? "" : value.apply(e.version());
+    }
+
+    /**
+     * Returns the field with this name.
+     *
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception NotImplemented for an unsupported S3 field;
+     *     MalformedXML for an unknown name
+     */
+    static InventoryField parse(String text) {
+        for (InventoryField field : values()) {
+            if (field.text.equals(text)) {
+                return field;
+            }
+        }
+        throw text.equals("ObjectAccessControlList") || text.equals("LifecycleExpirationDate")
+                ? S3Error.NOT_IMPLEMENTED.failure(
+                        "The inventory field " + text + " is not supported.")
+                : S3Error.MALFORMED_XML.failure();
+    }
+
+    /** Returns the name used in configurations and manifests. */
+    String text() {
+        return text;
+    }
+
+    /**
+     * Returns whether the value is missing from listings, so that each object must be looked up.
+     */
+    boolean needsLookup() {
+        return requiresLookup;
+    }
+
+    /**
+     * Returns the entry's value, or an empty string if it has none.
+     *
+     * @param bucketOwner the owner to report for objects that have no other owner
+     */
+    String value(InventoryEntry entry, String bucketOwner) {
+        return value.apply(entry, bucketOwner);
+    }
+
+    private static String mode(@Nullable Retention retention) {
+        return switch (retention) {
+            case null -> "";
+            case Retention(LockMode mode, _) when mode == LockMode.GOVERNANCE -> "Governance";
+            case Retention _ -> "Compliance";
+        };
+    }
+
+    private static String encryption(@Nullable Encryption encryption) {
+        return switch (encryption) {
+            case null -> "SSE-S3";
+            case Encryption.CustomerKeyEncryption _ -> "SSE-C";
+            case Encryption.KmsEncryption _ -> "SSE-KMS";
+        };
+    }
+}

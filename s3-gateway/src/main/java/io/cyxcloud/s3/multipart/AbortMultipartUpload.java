@@ -1,0 +1,30 @@
+package io.cyxcloud.s3.multipart;
+
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.value.UploadId;
+import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.OperationHandler;
+import io.cyxcloud.s3.request.Parameters;
+import io.cyxcloud.s3.request.Reply;
+import io.cyxcloud.s3.request.S3Call;
+import io.cyxcloud.s3.request.S3ErrorMapper;
+
+/** Handles AbortMultipartUpload. */
+public final class AbortMultipartUpload implements OperationHandler {
+    @Override
+    public Reply handle(S3Call call) {
+        Backend backend = call.backend();
+        UploadId upload = Parameters.uploadId(call.query());
+        call.authorizeFound(Parts.row(call, call.bucket(), upload).template());
+        S3ErrorMapper.accepted(
+                backend.metadata()
+                        .execute(
+                                new ObjectCommand.AbortUpload(
+                                        backend.commandId(),
+                                        call.bucket(),
+                                        call.key(),
+                                        upload,
+                                        backend.nowMs().getAsLong())));
+        return Reply.empty(204);
+    }
+}

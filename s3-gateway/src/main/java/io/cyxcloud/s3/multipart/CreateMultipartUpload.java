@@ -1,0 +1,76 @@
+package io.cyxcloud.s3.multipart;
+
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectTemplate;
+import io.cyxcloud.events.object.UploadChecksum;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.UploadId;
+import io.cyxcloud.s3.encryption.BodyEncryption;
+import io.cyxcloud.s3.lifecycle.core.LifecycleFormatter;
+import io.cyxcloud.s3.object.WriteExtras;
+import io.cyxcloud.s3.protocol.core.ObjectHeaders;
+import io.cyxcloud.s3.protocol.core.ObjectNames;
+import io.cyxcloud.s3.protocol.core.UploadChecksums;
+import io.cyxcloud.s3.protocol.core.XmlWriter;
+import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.OperationHandler;
+import io.cyxcloud.s3.request.Parameters;
+import io.cyxcloud.s3.request.Reply;
+import io.cyxcloud.s3.request.S3Call;
+import io.cyxcloud.s3.request.S3ErrorMapper;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Handles CreateMultipartUpload. */
+public final class CreateMultipartUpload implements OperationHandler {
+    @Override
+    public Reply handle(S3Call call) {
+        ObjectNames.checkKey(call.key());
+        StorageClass storageClass = Parameters.storageClass(call.headers());
+        ObjectHeaders meta = ObjectHeaders.of(call.headers());
+        WriteExtras extras = WriteExtras.of(call);
+        BodyEncryption key = BodyEncryption.ofNew(call);
+        Map<String, String> responseHeaders = new TreeMap<>(key.responseHeaders());
+        UploadChecksum checksum = UploadChecksums.requested(call.headers());
+        if (checksum != null) {
+            responseHeaders.put("x-amz-checksum-algorithm", checksum.algorithm());
+            responseHeaders.put("x-amz-checksum-type", checksum.type().name());
+        }
+        Backend backend = key.backend(); // fails if the key does not exist
+        backend.writer()
+                .requireWritable(
+                        call.inRegion(storageClass)); // fail early if no part could be stored
+        UploadId upload = backend.uploadId();
+        ObjectReply.ObjectAccepted started =
+                S3ErrorMapper.accepted(
+                        backend.metadata()
+                                .execute(
+                                        new ObjectCommand.StartUpload(
+                                                backend.commandId(),
+                                                call.bucket(),
+                                                call.key(),
+                                                upload,
+                                                new ObjectTemplate(
+                                                        storageClass.name(),
+                                                        meta.system(),
+                                                        meta.user(),
+                                                        checksum,
+                                                        extras.tags(),
+                                                        extras.retention(),
+                                                        extras.legalHold(),
+                                                        extras.acl(),
+                                                        key.encryption()),
+                                                backend.nowMs().getAsLong())));
+        responseHeaders.putAll(LifecycleFormatter.abortHeaders(started.expiry()));
+        return new Reply.Document(
+                200,
+                responseHeaders,
+                XmlWriter.document("InitiateMultipartUploadResult")
+                        .text("Bucket", call.bucketName())
+                        .text("Key", call.key())
+                        .text("UploadId", upload.toString())
+                        .finish());
+    }
+}

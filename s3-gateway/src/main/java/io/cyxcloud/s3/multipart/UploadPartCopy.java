@@ -1,0 +1,93 @@
+package io.cyxcloud.s3.multipart;
+
+import io.cyxcloud.events.object.ObjectTemplate;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.UploadPart;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.UploadId;
+import io.cyxcloud.s3.body.DigestingSource;
+import io.cyxcloud.s3.body.Upload;
+import io.cyxcloud.s3.encryption.BodyEncryption;
+import io.cyxcloud.s3.object.CopySupport;
+import io.cyxcloud.s3.object.ObjectBodies;
+import io.cyxcloud.s3.protocol.core.ByteRange;
+import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
+import io.cyxcloud.s3.protocol.core.CopySource;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.OperationHandler;
+import io.cyxcloud.s3.request.Parameters;
+import io.cyxcloud.s3.request.Reply;
+import io.cyxcloud.s3.request.S3Call;
+import io.cyxcloud.s3.request.VersionParameter;
+
+import java.io.IOException;
+import java.util.Set;
+
+/** Handles UploadPartCopy, which creates a part from an object or a range of it. */
+public final class UploadPartCopy implements OperationHandler {
+    private record Stored(StreamManifest stream, Upload.Digests digests) {}
+
+    @Override
+    public Reply handle(S3Call call) throws IOException {
+        int number = Parameters.partNumber(call.query());
+        UploadId uploadId = Parameters.uploadId(call.query());
+        BucketId bucket = call.bucket();
+        ObjectTemplate template = Parts.row(call, bucket, uploadId).template();
+        StorageClass storageClass = call.inRegion(Parameters.storageClass(template.storageClass()));
+        ChecksumAlgorithm algorithm = Parts.algorithm(template);
+        Set<ChecksumAlgorithm> algorithms = algorithm == null ? Set.of() : Set.of(algorithm);
+        CopySource source = CopySupport.source(call);
+        VersionParameter.Found found = CopySupport.find(call, source);
+        ObjectVersion from = found.row().version();
+        Backend reading = BodyEncryption.ofSource(call, from).backend();
+        BodyEncryption key = BodyEncryption.ofPart(call, template);
+        String range = call.headers().first("x-amz-copy-source-range");
+        long offset = 0;
+        long length = from.sizeBytes();
+        if (range != null) {
+            ByteRange.Part part = CopySource.range(range, from.sizeBytes());
+            offset = part.first();
+            length = part.lengthBytes();
+        }
+        if (length > Upload.LENGTH_BYTES_MAX) {
+            throw S3Error.ENTITY_TOO_LARGE.failure();
+        }
+        call.reserveQuota(0, length);
+        Backend writing = key.backendForWrite(call, uploadId, number, template);
+        Stored stored = store(reading, writing, storageClass, algorithms, from, offset, length);
+        long nowMs = call.backend().nowMs().getAsLong();
+        String etag = stored.digests().md5();
+        Parts.commit(
+                call,
+                bucket,
+                uploadId,
+                new UploadPart(number, etag, nowMs, stored.digests().checksums(), stored.stream()));
+        return CopySupport.result(
+                "CopyPartResult", etag, nowMs, stored.digests(), found, null, key);
+    }
+
+    private static Stored store(
+            Backend reading,
+            Backend writing,
+            StorageClass storageClass,
+            Set<ChecksumAlgorithm> algorithms,
+            ObjectVersion from,
+            long offset,
+            long length)
+            throws IOException {
+        return ObjectBodies.copy(
+                reading,
+                from.body(),
+                offset,
+                length,
+                source -> {
+                    DigestingSource digesting = new DigestingSource(source, algorithms);
+                    StreamManifest stream =
+                            ObjectBodies.storeStream(writing, storageClass, digesting, length);
+                    return new Stored(stream, digesting.digests());
+                });
+    }
+}

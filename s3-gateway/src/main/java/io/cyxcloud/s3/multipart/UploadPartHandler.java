@@ -1,0 +1,62 @@
+package io.cyxcloud.s3.multipart;
+
+import io.cyxcloud.events.object.ObjectTemplate;
+import io.cyxcloud.events.object.UploadPart;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.UploadId;
+import io.cyxcloud.s3.body.Upload;
+import io.cyxcloud.s3.encryption.BodyEncryption;
+import io.cyxcloud.s3.object.ObjectBodies;
+import io.cyxcloud.s3.object.PutObject;
+import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
+import io.cyxcloud.s3.protocol.core.UploadChecksums;
+import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.OperationHandler;
+import io.cyxcloud.s3.request.Parameters;
+import io.cyxcloud.s3.request.Reply;
+import io.cyxcloud.s3.request.S3Call;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+
+/** Handles UploadPart. Replaces any earlier part with the same number. */
+public final class UploadPartHandler implements OperationHandler {
+    @Override
+    public Reply handle(S3Call call) throws IOException {
+        int number = Parameters.partNumber(call.query());
+        UploadId uploadId = Parameters.uploadId(call.query());
+        Upload upload = call.upload();
+        BucketId bucket = call.bucket();
+        ObjectTemplate template = Parts.row(call, bucket, uploadId).template();
+        BodyEncryption key = BodyEncryption.ofPart(call, template);
+        Backend backend = key.backendForWrite(call, uploadId, number, template);
+        StorageClass storageClass = call.inRegion(Parameters.storageClass(template.storageClass()));
+        ChecksumAlgorithm algorithm = Parts.algorithm(template);
+        if (algorithm != null) {
+            upload.compute(algorithm);
+            UploadChecksums.checkAlgorithm(
+                    Objects.requireNonNull(upload.algorithm()), template.checksum());
+        }
+        call.reserveQuota(0, upload.lengthBytes());
+        StreamManifest stream =
+                ObjectBodies.storeStream(backend, storageClass, upload, upload.lengthBytes());
+        Upload.Digests digests = upload.finish();
+        Parts.commit(
+                call,
+                bucket,
+                uploadId,
+                new UploadPart(
+                        number,
+                        digests.md5(),
+                        backend.nowMs().getAsLong(),
+                        digests.checksums(),
+                        stream));
+        Map<String, String> headers = PutObject.checksumHeaders(digests.checksums());
+        headers.put("ETag", "\"" + digests.md5() + "\"");
+        headers.putAll(key.responseHeaders());
+        return new Reply.Empty(200, headers);
+    }
+}

@@ -1,0 +1,178 @@
+package io.cyxcloud.s3.notification.core;
+
+import io.cyxcloud.events.notification.BucketNotifications;
+import io.cyxcloud.events.notification.EventType;
+import io.cyxcloud.events.notification.NotificationRule;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.protocol.core.XmlElement;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Parses a NotificationConfiguration. A target is identified by a topic or queue ARN whose last
+ * component is the name that the operator configured. The ARN's partition, region and account are
+ * ignored.
+ */
+public final class NotificationParser {
+    static final String EVENT_PREFIX = "s3:";
+    private static final int ID_LENGTH_MAX = 255;
+    private static final int FILTER_LENGTH_MAX = 1_024;
+    private static final Pattern ARN = Pattern.compile("arn:[^:]+:(sns|sqs):[^:]*:[^:]*:([^:]+)");
+
+    private final Set<String> targets;
+    private final Supplier<UUID> ids;
+
+    /**
+     * Creates a parser.
+     *
+     * @param targets the names of the configured targets
+     * @param ids generates ids for rules that have none
+     */
+    public NotificationParser(Set<String> targets, Supplier<UUID> ids) {
+        this.targets = Set.copyOf(targets);
+        this.ids = ids;
+    }
+
+    /**
+     * Parses a request body. An empty result disables notifications for the bucket.
+     *
+     * @throws S3Exception MalformedXML, InvalidArgument; NotImplemented for Lambda functions and
+     *     EventBridge
+     */
+    public List<NotificationRule> parse(byte[] document) {
+        XmlElement root = XmlElement.parse(document, "NotificationConfiguration");
+        if (root.children().size() > BucketNotifications.RULES_MAX) {
+            throw S3Error.INVALID_ARGUMENT.failure(
+                    "A bucket can have at most %d notification configurations"
+                            .formatted(BucketNotifications.RULES_MAX));
+        }
+        List<NotificationRule> rules = new ArrayList<>();
+        for (XmlElement configuration : root.children()) {
+            NotificationRule rule =
+                    switch (configuration.name()) {
+                        case "TopicConfiguration" -> rule(configuration, "Topic", "sns");
+                        case "QueueConfiguration" -> rule(configuration, "Queue", "sqs");
+                        case "CloudFunctionConfiguration", "EventBridgeConfiguration" ->
+                                throw S3Error.NOT_IMPLEMENTED.failure(
+                                        "Only topics and queues are supported as notification"
+                                            + " destinations");
+                        default -> throw S3Error.MALFORMED_XML.failure();
+                    };
+            requireNoConflict(rule, rules);
+            rules.add(rule);
+        }
+        return rules;
+    }
+
+    private NotificationRule rule(XmlElement configuration, String element, String service) {
+        for (XmlElement child : configuration.children()) {
+            if (!Set.of("Id", element, "Event", "Filter").contains(child.name())) {
+                throw S3Error.MALFORMED_XML.failure();
+            }
+        }
+        List<EventType> events =
+                configuration.all("Event").stream().map(event -> event(event.text())).toList();
+        if (events.isEmpty()) {
+            throw S3Error.MALFORMED_XML.failure();
+        }
+        XmlElement filter = configuration.child("Filter");
+        XmlElement names = filter == null ? null : filter.child("S3Key");
+        return new NotificationRule(
+                id(configuration.childText("Id")),
+                arn(configuration.childText(element), service),
+                events,
+                filter(names, "prefix"),
+                filter(names, "suffix"));
+    }
+
+    private String id(@Nullable String given) {
+        if (given == null || given.isEmpty()) {
+            return ids.get().toString();
+        }
+        if (given.length() > ID_LENGTH_MAX) {
+            throw S3Error.INVALID_ARGUMENT.failure(
+                    "ID length should not exceed allowed limit of " + ID_LENGTH_MAX);
+        }
+        return given;
+    }
+
+    private String arn(@Nullable String given, String service) {
+        if (given == null) {
+            throw S3Error.MALFORMED_XML.failure();
+        }
+        Matcher arn = ARN.matcher(given);
+        if (!arn.matches() || !arn.group(1).equals(service)) {
+            throw S3Error.INVALID_ARGUMENT
+                    .failure("The ARN could not be parsed")
+                    .with("ArgumentValue", given);
+        }
+        if (!targets.contains(arn.group(2))) {
+            throw S3Error.INVALID_ARGUMENT
+                    .failure("Unable to validate the following destination configurations")
+                    .with("ArgumentName", given)
+                    .with("ArgumentValue", "The destination does not exist");
+        }
+        return given;
+    }
+
+    private static EventType event(String text) {
+        String name = text.startsWith(EVENT_PREFIX) ? text.substring(EVENT_PREFIX.length()) : "";
+        return EventType.of(name)
+                .orElseThrow(() ->
+                        S3Error.INVALID_ARGUMENT
+                                .failure("The event is not supported for notifications")
+                                .with("ArgumentName", "Event")
+                                .with("ArgumentValue", text));
+    }
+
+    /** Returns the value of the named filter rule, or null if there is none. */
+    private static @Nullable String filter(@Nullable XmlElement names, String wanted) {
+        String found = null;
+        for (XmlElement rule : names == null ? List.<XmlElement>of() : names.children()) {
+            String name = rule.childText("Name");
+            String value = rule.childText("Value");
+            if (!rule.name().equals("FilterRule") || name == null || value == null) {
+                throw S3Error.MALFORMED_XML.failure();
+            }
+            if (!name.equalsIgnoreCase("prefix") && !name.equalsIgnoreCase("suffix")) {
+                throw S3Error.INVALID_ARGUMENT.failure(
+                        "filter rule name must be either prefix or suffix");
+            }
+            if (value.length() > FILTER_LENGTH_MAX) {
+                throw S3Error.INVALID_ARGUMENT.failure(
+                        "filter rule value cannot exceed " + FILTER_LENGTH_MAX + " characters");
+            }
+            if (name.equalsIgnoreCase(wanted)) {
+                if (found != null) {
+                    throw S3Error.INVALID_ARGUMENT.failure(
+                            "Cannot specify more than one %s rule in a filter.".formatted(wanted));
+                }
+                found = value;
+            }
+        }
+        return found;
+    }
+
+    private static void requireNoConflict(NotificationRule rule, List<NotificationRule> others) {
+        for (NotificationRule other : others) {
+            if (other.id().equals(rule.id())) {
+                throw S3Error.INVALID_ARGUMENT.failure(
+                        "Same ID used for multiple configurations. IDs must be unique");
+            }
+            if (other.overlaps(rule)) {
+                throw S3Error.INVALID_ARGUMENT.failure(
+                        "Configurations overlap. Configurations on the same bucket cannot share a"
+                                + " common event type.");
+            }
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.cyxcloud.s3.object;
+
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.s3.body.Upload;
+import io.cyxcloud.s3.encryption.BodyEncryption;
+import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
+import io.cyxcloud.s3.protocol.core.CopySource;
+import io.cyxcloud.s3.protocol.core.IsoTime;
+import io.cyxcloud.s3.protocol.core.Preconditions;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.protocol.core.XmlWriter;
+import io.cyxcloud.s3.request.Reply;
+import io.cyxcloud.s3.request.S3Call;
+import io.cyxcloud.s3.request.VersionParameter;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The source lookup and response format that CopyObject and UploadPartCopy share. */
+public final class CopySupport {
+    private CopySupport() {}
+
+    public static CopySource source(S3Call call) {
+        String header = call.headers().first("x-amz-copy-source");
+        return CopySource.parse(header == null ? "" : header);
+    }
+
+    /** Looks up the source object and checks the copy preconditions. */
+    public static VersionParameter.Found find(S3Call call, CopySource source) {
+        BucketId bucket = call.sourceBucket(source);
+        VersionParameter.Found found = lookUp(call, bucket, source);
+        call.authorizeSource(source, found.row().version());
+        ObjectVersion version = found.row().version();
+        Preconditions.Outcome outcome =
+                Preconditions.evaluate(
+                        call.headers(),
+                        "x-amz-copy-source-",
+                        version.etag(),
+                        version.modifiedMs(),
+                        call.backend().nowMs().getAsLong());
+        if (outcome != Preconditions.Outcome.PROCEED) {
+            throw S3Error.PRECONDITION_FAILED.failure();
+        }
+        return found;
+    }
+
+    private static VersionParameter.Found lookUp(S3Call call, BucketId bucket, CopySource source) {
+        try {
+            return VersionParameter.find(call, bucket, source.key(), source.version());
+        } catch (S3Exception e) {
+            throw call.maskNotFound(e, source.bucket(), source.key());
+        }
+    }
+
+    /**
+     * Returns the checksums to compute for the copy: the requested one, or else those of the
+     * source.
+     */
+    static Set<ChecksumAlgorithm> algorithms(S3Call call, Set<String> sourceAlgorithms) {
+        Set<ChecksumAlgorithm> algorithms = EnumSet.noneOf(ChecksumAlgorithm.class);
+        String requested = call.headers().first("x-amz-checksum-algorithm");
+        for (String name : requested == null ? sourceAlgorithms : Set.of(requested)) {
+            ChecksumAlgorithm algorithm = ChecksumAlgorithm.ofName(name);
+            if (algorithm == null) {
+                throw S3Error.INVALID_REQUEST.failure(
+                        "Checksum algorithm provided is unsupported. Please try again with any of"
+                                + " the valid types: [CRC32, CRC32C, CRC64NVME, SHA1, SHA256]");
+            }
+            algorithms.add(algorithm);
+        }
+        return algorithms;
+    }
+
+    /**
+     * Builds the response.
+     *
+     * @param version the copy's version, or null if it has none
+     * @param key the copy's encryption
+     */
+    public static Reply result(
+            String root,
+            String etag,
+            long modifiedMs,
+            Upload.Digests digests,
+            VersionParameter.Found source,
+            @Nullable VersionName version,
+            BodyEncryption key) {
+        XmlWriter xml =
+                XmlWriter.document(root)
+                        .text("LastModified", IsoTime.format(modifiedMs))
+                        .text("ETag", "\"" + etag + "\"");
+        digests.checksums().forEach((name, value) -> xml.text("Checksum" + name, value));
+        Map<String, String> headers = new TreeMap<>(VersionParameter.header(version));
+        headers.putAll(key.responseHeaders());
+        if (source.name() != null) {
+            headers.put("x-amz-copy-source-version-id", source.name().text());
+        }
+        return new Reply.Document(200, headers, xml.finish());
+    }
+}

@@ -1,0 +1,30 @@
+package io.cyxcloud.s3.object;
+
+import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.OperationHandler;
+import io.cyxcloud.s3.request.Reply;
+import io.cyxcloud.s3.request.S3Call;
+
+/** Handles GetObject. */
+public final class GetObject implements OperationHandler {
+    @Override
+    public Reply handle(S3Call call) {
+        ObjectReads.ReadPlan response = ObjectReads.plan(call);
+        if (response.status() == 304) {
+            return new Reply.Empty(304, response.headers());
+        }
+        Backend backend =
+                response.key().backend(); // report key errors before the response headers are sent
+        return new Reply.Content(
+                response.status(),
+                response.headers(),
+                response.length(),
+                sink ->
+                        ObjectBodies.read(
+                                backend,
+                                response.body(),
+                                response.offset(),
+                                response.length(),
+                                sink));
+    }
+}

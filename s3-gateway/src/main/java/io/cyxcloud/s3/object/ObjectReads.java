@@ -1,0 +1,254 @@
+package io.cyxcloud.s3.object;
+
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.value.Retention;
+import io.cyxcloud.s3.encryption.BodyEncryption;
+import io.cyxcloud.s3.encryption.core.RequestedEncryption;
+import io.cyxcloud.s3.lifecycle.core.LifecycleFormatter;
+import io.cyxcloud.s3.lock.core.LockParser;
+import io.cyxcloud.s3.policy.core.Action;
+import io.cyxcloud.s3.protocol.core.ByteRange;
+import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
+import io.cyxcloud.s3.protocol.core.HttpDate;
+import io.cyxcloud.s3.protocol.core.IsoTime;
+import io.cyxcloud.s3.protocol.core.ObjectHeaders;
+import io.cyxcloud.s3.protocol.core.Preconditions;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.request.AsOf;
+import io.cyxcloud.s3.request.Parameters;
+import io.cyxcloud.s3.request.S3Call;
+import io.cyxcloud.s3.request.VersionParameter;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/** The logic that GetObject and HeadObject share: everything except sending the data. */
+public final class ObjectReads {
+    /**
+     * A response without its data. {@code offset} is the position of the first byte within the
+     * object.
+     */
+    record ReadPlan(
+            int status,
+            Map<String, String> headers,
+            ObjectBody body,
+            long offset,
+            long length,
+            BodyEncryption key) {}
+
+    private ObjectReads() {}
+
+    /** Looks up and authorizes the request's object, as of a past time if requested. */
+    public static VersionParameter.Found lookUp(S3Call call) {
+        OptionalLong asOf = AsOf.of(call);
+        VersionParameter.Found found =
+                asOf.isPresent()
+                        ? VersionParameter.findAsOf(
+                                call, call.bucket(), call.key(), asOf.getAsLong())
+                        : VersionParameter.find(
+                                call, call.bucket(), call.key(), VersionParameter.of(call.query()));
+        if (asOf.isPresent()) {
+            call.authorizeFoundAsOf(found);
+        } else {
+            call.authorizeFound(found.row().version());
+        }
+        return found;
+    }
+
+    /**
+     * Evaluates preconditions and the range, and builds the response headers.
+     *
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception NoSuchKey, NoSuchVersion,
+     *     PreconditionFailed, InvalidRange, InvalidPart
+     */
+    static ReadPlan plan(S3Call call) {
+        if (call.headers().has(RequestedEncryption.METHOD)) {
+            throw Parameters.invalid(
+                    RequestedEncryption.METHOD,
+                    String.valueOf(call.headers().first(RequestedEncryption.METHOD)),
+                    "The header is not supported for this operation");
+        }
+        VersionParameter.Found found = lookUp(call);
+        ObjectVersion version = found.row().version();
+        if (call.query()
+                .has(
+                        "partNumber")) { // S3 reports an invalid part number before a missing
+                                         // encryption key
+            var _ = part(version, Parameters.partNumber(call.query()), new TreeMap<>());
+        }
+        BodyEncryption key = BodyEncryption.ofStored(call, version);
+        Map<String, String> headers = new TreeMap<>(found.header());
+        headers.putAll(LifecycleFormatter.headers(found.expiry()));
+        headers.put("ETag", "\"" + version.etag() + "\"");
+        headers.put("Last-Modified", HttpDate.format(version.modifiedMs()));
+        headers.put("Accept-Ranges", "bytes");
+        Preconditions.Outcome outcome =
+                Preconditions.evaluate(
+                        call.headers(),
+                        "",
+                        version.etag(),
+                        version.modifiedMs(),
+                        call.backend().nowMs().getAsLong());
+        if (outcome == Preconditions.Outcome.FAILED) {
+            throw S3Error.PRECONDITION_FAILED.failure();
+        }
+        if (outcome == Preconditions.Outcome.NOT_MODIFIED) {
+            return new ReadPlan(304, headers, version.body(), 0, 0, key);
+        }
+        version.headers().forEach((name, value) -> headers.put(name, printable(value)));
+        version.userMetadata()
+                .forEach((name, value) -> headers.put("x-amz-meta-" + name, printable(value)));
+        if (!version.storageClass().equals("STANDARD")) {
+            headers.put("x-amz-storage-class", version.storageClass());
+        }
+        headers.putAll(key.responseHeaders());
+        addPermittedHeaders(call, found, headers);
+        applyResponseOverrides(call, headers);
+        return ranged(call, version, headers, key);
+    }
+
+    /** As in S3, each header is sent only if the caller may read that part of the object. */
+    private static void addPermittedHeaders(
+            S3Call call, VersionParameter.Found found, Map<String, String> headers) {
+        ObjectVersion version = found.row().version();
+        Action tagging =
+                call.query().has("versionId")
+                        ? Action.GET_OBJECT_VERSION_TAGGING
+                        : Action.GET_OBJECT_TAGGING;
+        if (!version.tags().isEmpty() && call.allows(tagging, found)) {
+            headers.put("x-amz-tagging-count", Integer.toString(version.tags().size()));
+        }
+        Retention retention = version.retention();
+        if (retention != null && call.allows(Action.GET_OBJECT_RETENTION, found)) {
+            headers.put(LockParser.MODE_HEADER, retention.mode().name());
+            headers.put(LockParser.UNTIL_HEADER, IsoTime.format(retention.untilMs()));
+        }
+        if (version.legalHold() && call.allows(Action.GET_OBJECT_LEGAL_HOLD, found)) {
+            headers.put(LockParser.HOLD_HEADER, "ON");
+        }
+    }
+
+    private static ReadPlan ranged(
+            S3Call call, ObjectVersion version, Map<String, String> headers, BodyEncryption key) {
+        long size = version.sizeBytes();
+        String range = call.headers().first("range");
+        ByteRange chosen;
+        if (call.query().has("partNumber")) {
+            if (range != null) {
+                throw S3Error.INVALID_REQUEST.failure(
+                        "Cannot specify both Range header and partNumber query parameter");
+            }
+            chosen = part(version, Parameters.partNumber(call.query()), headers);
+        } else if (Preconditions.rangeApplies(
+                call.headers(), version.etag(), version.modifiedMs())) {
+            chosen = ByteRange.of(range, size);
+        } else {
+            chosen = new ByteRange.Full();
+        }
+        return switch (chosen) {
+            case ByteRange.Full _ -> {
+                checksums(call, version, headers);
+                yield new ReadPlan(
+                        call.query().has("partNumber") ? 206 : 200,
+                        headers,
+                        version.body(),
+                        0,
+                        size,
+                        key);
+            }
+            case ByteRange.Part part -> {
+                headers.put(
+                        "Content-Range",
+                        "bytes %d-%d/%d".formatted(part.first(), part.last(), size));
+                if (call.query().has("partNumber")) {
+                    checksums(call, version, headers);
+                }
+                yield new ReadPlan(
+                        206, headers, version.body(), part.first(), part.lengthBytes(), key);
+            }
+            case ByteRange.Unsatisfiable _ ->
+                    throw S3Error.INVALID_RANGE
+                            .failure()
+                            .with("RangeRequested", range == null ? "" : range)
+                            .with("ActualObjectSize", Long.toString(size));
+        };
+    }
+
+    /** Returns the byte range of a part. Each part of a multipart object is one stream. */
+    private static ByteRange part(ObjectVersion version, int number, Map<String, String> headers) {
+        boolean multipart = version.etag().contains("-");
+        if (multipart && version.body() instanceof ObjectBody.Streamed streamed) {
+            headers.put("x-amz-mp-parts-count", Integer.toString(streamed.streams().size()));
+            if (number <= streamed.streams().size()) {
+                long first =
+                        streamed.streams().stream()
+                                .limit(number - 1L)
+                                .mapToLong(stream -> stream.lengthBytes())
+                                .sum();
+                long length = streamed.streams().get(number - 1).lengthBytes();
+                return length == 0
+                        ? new ByteRange
+                                .Full() // only possible for an object with a single empty part
+                        : new ByteRange.Part(first, first + length - 1);
+            }
+        } else if (number == 1) {
+            return version.sizeBytes() == 0
+                    ? new ByteRange.Full()
+                    : new ByteRange.Part(0, version.sizeBytes() - 1);
+        }
+        throw S3Error.INVALID_PART.failure("The requested partnumber is not satisfiable");
+    }
+
+    /** Adds the checksums of the object, or of the requested part. */
+    private static void checksums(S3Call call, ObjectVersion version, Map<String, String> headers) {
+        if (!"ENABLED".equalsIgnoreCase(call.headers().first("x-amz-checksum-mode"))) {
+            return;
+        }
+        boolean ofPart = call.query().has("partNumber") && version.etag().contains("-");
+        int number = ofPart ? Parameters.partNumber(call.query()) : 0;
+        version.checksums()
+                .forEach((name, value) -> {
+                    ChecksumAlgorithm algorithm = ChecksumAlgorithm.ofName(name);
+                    String shown = ofPart ? version.partChecksum(number - 1) : value;
+                    if (algorithm != null && shown != null) {
+                        headers.put(algorithm.header(), shown);
+                        headers.put("x-amz-checksum-type", ChecksumAlgorithm.type(value).name());
+                    }
+                });
+    }
+
+    /** Applies the response-* parameters, which only signed requests may use. */
+    private static void applyResponseOverrides(S3Call call, Map<String, String> headers) {
+        for (String name :
+                new String[] {
+                    "cache-control",
+                    "content-disposition",
+                    "content-encoding",
+                    "content-language",
+                    "content-type",
+                    "expires"
+                }) {
+            @Nullable String value = call.query().first("response-" + name);
+            if (value != null) {
+                requireSigned(call);
+                headers.put(name, printable(value));
+            }
+        }
+    }
+
+    private static void requireSigned(S3Call call) {
+        if (call.isAnonymous()) {
+            throw S3Error.INVALID_REQUEST.failure(
+                    "Request specific response headers cannot be used for anonymous GET"
+                            + " requests.");
+        }
+    }
+
+    private static String printable(String value) {
+        return ObjectHeaders.printable(value);
+    }
+}

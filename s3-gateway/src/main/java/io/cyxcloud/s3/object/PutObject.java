@@ -1,0 +1,106 @@
+package io.cyxcloud.s3.object;
+
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.object.WriteMethod;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.s3.body.RequestBody;
+import io.cyxcloud.s3.body.Upload;
+import io.cyxcloud.s3.encryption.BodyEncryption;
+import io.cyxcloud.s3.lifecycle.core.LifecycleFormatter;
+import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
+import io.cyxcloud.s3.protocol.core.ObjectHeaders;
+import io.cyxcloud.s3.protocol.core.ObjectNames;
+import io.cyxcloud.s3.protocol.core.Operation;
+import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.OperationHandler;
+import io.cyxcloud.s3.request.Parameters;
+import io.cyxcloud.s3.request.Reply;
+import io.cyxcloud.s3.request.S3Call;
+import io.cyxcloud.s3.request.S3ErrorMapper;
+import io.cyxcloud.s3.request.VersionParameter;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Handles PutObject. Stores the data first, then commits the object with a single command. */
+public final class PutObject implements OperationHandler {
+    @Override
+    public Reply handle(S3Call call) throws IOException {
+        ObjectNames.checkKey(call.key());
+        StorageClass storageClass = Parameters.storageClass(call.headers());
+        WriteCondition condition = Parameters.writeCondition(call.headers());
+        ObjectHeaders meta = ObjectHeaders.of(call.headers());
+        WriteExtras extras = WriteExtras.of(call);
+        BodyEncryption key = BodyEncryption.ofNew(call);
+        Backend backend = key.backendForWrite(call, meta, extras.tags());
+        Upload upload = call.upload();
+        CopySupport.algorithms(call, Set.of()).forEach(upload::compute);
+        BucketId bucket = call.bucket();
+        boolean isKnown = upload.lengthBytes() != RequestBody.UNKNOWN_LENGTH;
+        call.reserveQuota(1, isKnown ? upload.lengthBytes() : 0);
+        ObjectBody body =
+                ObjectBodies.store(
+                        backend, call.inRegion(storageClass), upload, upload.lengthBytes());
+        Upload.Digests digests = upload.finish();
+        if (!isKnown) {
+            call.reserveQuota(0, upload.lengthBytes());
+        }
+        ObjectVersion version =
+                new ObjectVersion(
+                        backend.versionId(),
+                        upload.lengthBytes(),
+                        digests.md5(),
+                        backend.nowMs().getAsLong(),
+                        storageClass.name(),
+                        meta.system(),
+                        meta.user(),
+                        digests.checksums(),
+                        body);
+        ObjectReply.ObjectWritten written =
+                S3ErrorMapper.written(
+                        backend.metadata()
+                                .execute(
+                                        new ObjectCommand.CommitObject(
+                                                backend.commandId(),
+                                                bucket,
+                                                call.key(),
+                                                extras.addTo(version)
+                                                        .withEncryption(key.encryption()),
+                                                condition,
+                                                method(call))));
+        Map<String, String> headers = checksumHeaders(digests.checksums());
+        headers.put("ETag", "\"" + written.etag() + "\"");
+        headers.putAll(key.responseHeaders());
+        headers.putAll(VersionParameter.headerForWrite(written.name()));
+        headers.putAll(LifecycleFormatter.headers(written.expiry()));
+        if (!digests.checksums().isEmpty()) {
+            headers.put("x-amz-checksum-type", "FULL_OBJECT");
+        }
+        return new Reply.Empty(200, headers);
+    }
+
+    private static WriteMethod method(S3Call call) {
+        return call.context().operation() == Operation.POST_OBJECT
+                ? WriteMethod.POST
+                : WriteMethod.PUT;
+    }
+
+    /** Converts the computed checksums to response headers. */
+    public static Map<String, String> checksumHeaders(Map<String, String> checksums) {
+        Map<String, String> headers = new TreeMap<>();
+        checksums.forEach((name, value) -> {
+            ChecksumAlgorithm algorithm = ChecksumAlgorithm.ofName(name);
+            if (algorithm != null) {
+                headers.put(algorithm.header(), value);
+            }
+        });
+        return headers;
+    }
+}

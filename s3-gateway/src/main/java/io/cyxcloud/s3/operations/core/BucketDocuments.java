@@ -1,0 +1,128 @@
+package io.cyxcloud.s3.operations.core;
+
+import static io.cyxcloud.s3.operations.core.CommonMembers.EVENT_HOLD_REASON;
+import static io.cyxcloud.s3.operations.core.CommonMembers.GRANTS;
+import static io.cyxcloud.s3.operations.core.CommonMembers.MFA_REASON;
+import static io.cyxcloud.s3.operations.core.CommonMembers.WRITE;
+
+/** The members of the requests that configure a bucket. */
+final class BucketDocuments {
+    static final Members VERSIONING =
+            WRITE.document("VersioningConfiguration(Status)")
+                    .ignoredIf("/VersioningConfiguration/MfaDelete", MFA_REASON, "Disabled")
+                    .rejected("x-amz-mfa", MFA_REASON);
+
+    static final Members CORS =
+            WRITE.document(
+                    """
+                    CORSConfiguration(CORSRule*(
+                      ID AllowedHeader* AllowedMethod* AllowedOrigin* ExposeHeader* MaxAgeSeconds))
+                    """);
+
+    static final Members LIFECYCLE =
+            WRITE.implemented("x-amz-transition-default-minimum-object-size")
+                    .document(
+                            """
+                            LifecycleConfiguration(Rule*(
+                              ID Status Prefix
+                              Filter(
+                                Prefix Tag(Key Value) ObjectSizeGreaterThan ObjectSizeLessThan
+                                And(Prefix Tag*(Key Value) ObjectSizeGreaterThan ObjectSizeLessThan))
+                              Expiration(Date Days ExpiredObjectDeleteMarker)
+                              NoncurrentVersionExpiration(NoncurrentDays NewerNoncurrentVersions)
+                              AbortIncompleteMultipartUpload(DaysAfterInitiation)))
+                            """)
+                    .rejectedByParser(
+                            """
+                            /LifecycleConfiguration/Rule/Transition*
+                            /LifecycleConfiguration/Rule/NoncurrentVersionTransition*
+                            """,
+                            "Objects cannot move to another storage class.");
+
+    static final Members ENCRYPTION =
+            WRITE.document(
+                            """
+                            ServerSideEncryptionConfiguration(Rule(
+                              ApplyServerSideEncryptionByDefault(SSEAlgorithm KMSMasterKeyID)
+                              BucketKeyEnabled BlockedEncryptionTypes))
+                            """)
+                    .ignoredIf(
+                            "/ServerSideEncryptionConfiguration/Rule/BlockedEncryptionTypes/EncryptionType*",
+                            "To block SSE-C, deny it in the bucket policy.",
+                            "NONE");
+
+    static final Members OBJECT_LOCK =
+            WRITE.document(
+                            """
+                            ObjectLockConfiguration(
+                              ObjectLockEnabled Rule(DefaultRetention(Mode Days Years)))
+                            """)
+                    .rejected(
+                            "/ObjectLockConfiguration/Rule/DefaultRetention/DefaultEventHold",
+                            EVENT_HOLD_REASON)
+                    .ignored("x-amz-bucket-object-lock-token", "Object Lock needs no token.");
+
+    static final Members PUBLIC_ACCESS_BLOCK =
+            WRITE.document(
+                    """
+                    PublicAccessBlockConfiguration(
+                      BlockPublicAcls IgnorePublicAcls BlockPublicPolicy RestrictPublicBuckets)
+                    """);
+
+    static final Members WEBSITE =
+            WRITE.document(
+                    """
+                    WebsiteConfiguration(
+                      IndexDocument(Suffix) ErrorDocument(Key)
+                      RedirectAllRequestsTo(HostName Protocol)
+                      RoutingRules(RoutingRule*(
+                        Condition(HttpErrorCodeReturnedEquals KeyPrefixEquals)
+                        Redirect(
+                          HostName HttpRedirectCode Protocol ReplaceKeyPrefixWith ReplaceKeyWith))))
+                    """);
+
+    static final Members LOGGING =
+            WRITE.document(
+                            """
+                            BucketLoggingStatus(LoggingEnabled(
+                              TargetBucket TargetPrefix TargetGrants(%s)
+                              TargetObjectKeyFormat(
+                                SimplePrefix PartitionedPrefix(PartitionDateSource))))
+                            """
+                                    .formatted(GRANTS))
+                    .and(CommonMembers.grantee("/BucketLoggingStatus/LoggingEnabled/TargetGrants"));
+
+    static final Members NOTIFICATION =
+            WRITE.document(
+                            """
+                            NotificationConfiguration(
+                              TopicConfiguration*(
+                                Id Topic Event* Filter(S3Key(FilterRule*(Name Value))))
+                              QueueConfiguration*(
+                                Id Queue Event* Filter(S3Key(FilterRule*(Name Value)))))
+                            """)
+                    .rejected(
+                            """
+                            /NotificationConfiguration/CloudFunctionConfiguration
+                            /NotificationConfiguration/EventBridgeConfiguration
+                            """,
+                            "Use a topic or a queue.")
+                    .ignored(
+                            "x-amz-skip-destination-validation",
+                            "No test event is sent, and an unknown target is always an error.");
+
+    static final Members INVENTORY =
+            WRITE.document(
+                            """
+                            InventoryConfiguration(
+                              Id IsEnabled Filter(Prefix) IncludedObjectVersions
+                              Destination(S3BucketDestination(
+                                AccountId Bucket Format Prefix Encryption(SSE-S3)))
+                              OptionalFields(Field*) Schedule(Frequency))
+                            """)
+                    .rejected(
+                            "/InventoryConfiguration/Destination/S3BucketDestination/Encryption/SSE-KMS",
+                            "Use SSE-S3.");
+
+    private BucketDocuments() {}
+}

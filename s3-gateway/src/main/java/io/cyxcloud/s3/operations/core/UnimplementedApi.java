@@ -1,0 +1,77 @@
+package io.cyxcloud.s3.operations.core;
+
+import static io.cyxcloud.s3.operations.core.ApiOperation.notImplemented;
+
+import java.util.List;
+
+/** The operations that return 501. Their routes keep reads from falling through to GetObject. */
+final class UnimplementedApi {
+    static final List<ApiOperation> OPERATIONS =
+            List.of(
+                    notImplemented("WriteGetObjectResponse", "POST /b x-amz-request-route"),
+                    notImplemented("GetBucketAbac", "GET /b?abac"),
+                    notImplemented("PutBucketAbac", "PUT /b?abac"),
+                    notImplemented(
+                            "DeleteBucketAnalyticsConfiguration", "DELETE /b?analytics&id={id}"),
+                    notImplemented("GetBucketAnalyticsConfiguration", "GET /b?analytics&id={id}"),
+                    notImplemented("ListBucketAnalyticsConfigurations", "GET /b?analytics"),
+                    notImplemented("PutBucketAnalyticsConfiguration", "PUT /b?analytics&id={id}"),
+                    notImplemented("GetBucketDefaultStorageClass", "GET /b?default-storage-class"),
+                    notImplemented("PutBucketDefaultStorageClass", "PUT /b?default-storage-class"),
+                    notImplemented(
+                            "DeleteBucketIntelligentTieringConfiguration",
+                            "DELETE /b?intelligent-tiering&id={id}"),
+                    notImplemented(
+                            "GetBucketIntelligentTieringConfiguration",
+                            "GET /b?intelligent-tiering&id={id}"),
+                    notImplemented(
+                            "ListBucketIntelligentTieringConfigurations",
+                            "GET /b?intelligent-tiering"),
+                    notImplemented(
+                            "PutBucketIntelligentTieringConfiguration",
+                            "PUT /b?intelligent-tiering&id={id}"),
+                    notImplemented(
+                            "UpdateBucketMetadataAnnotationTableConfiguration",
+                            "PUT /b?metadataAnnotationTable"),
+                    notImplemented(
+                            "CreateBucketMetadataConfiguration", "POST /b?metadataConfiguration"),
+                    notImplemented(
+                            "DeleteBucketMetadataConfiguration", "DELETE /b?metadataConfiguration"),
+                    notImplemented(
+                            "GetBucketMetadataConfiguration", "GET /b?metadataConfiguration"),
+                    notImplemented(
+                            "UpdateBucketMetadataInventoryTableConfiguration",
+                            "PUT /b?metadataInventoryTable"),
+                    notImplemented(
+                            "UpdateBucketMetadataJournalTableConfiguration",
+                            "PUT /b?metadataJournalTable"),
+                    notImplemented(
+                            "CreateBucketMetadataTableConfiguration", "POST /b?metadataTable"),
+                    notImplemented(
+                            "DeleteBucketMetadataTableConfiguration", "DELETE /b?metadataTable"),
+                    notImplemented("GetBucketMetadataTableConfiguration", "GET /b?metadataTable"),
+                    notImplemented("DeleteBucketMetricsConfiguration", "DELETE /b?metrics&id={id}"),
+                    notImplemented("GetBucketMetricsConfiguration", "GET /b?metrics&id={id}"),
+                    notImplemented("ListBucketMetricsConfigurations", "GET /b?metrics"),
+                    notImplemented("PutBucketMetricsConfiguration", "PUT /b?metrics&id={id}"),
+                    notImplemented("DeleteBucketReplication", "DELETE /b?replication"),
+                    notImplemented("PutBucketReplication", "PUT /b?replication"),
+                    notImplemented("CreateSession", "GET /b?session"),
+                    notImplemented("ListDirectoryBuckets", "GET /?x-id=ListDirectoryBuckets"),
+                    notImplemented(
+                            "DeleteObjectAnnotation",
+                            "DELETE /b/k?annotation&annotationName={name}"),
+                    notImplemented(
+                            "GetObjectAnnotation", "GET /b/k?annotation&annotationName={name}"),
+                    notImplemented("ListObjectAnnotations", "GET /b/k?annotation"),
+                    notImplemented(
+                            "PutObjectAnnotation", "PUT /b/k?annotation&annotationName={name}"),
+                    notImplemented("UpdateObjectEncryption", "PUT /b/k?encryption"),
+                    notImplemented("GetPart", "GET /b/k?part&uploadId={id}&partNumber={n}"),
+                    notImplemented("RenameObject", "PUT /b/k?renameObject"),
+                    notImplemented("RestoreObject", "POST /b/k?restore"),
+                    notImplemented("SelectObjectContent", "POST /b/k?select"),
+                    notImplemented("GetObjectTorrent", "GET /b/k?torrent"));
+
+    private UnimplementedApi() {}
+}

@@ -1,0 +1,131 @@
+package io.cyxcloud.s3.policy.core;
+
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+
+/** The policy actions on buckets and objects, named as in S3. */
+public enum Action {
+    ABORT_MULTIPART_UPLOAD("AbortMultipartUpload", true),
+    BYPASS_GOVERNANCE_RETENTION("BypassGovernanceRetention", true),
+    CREATE_BUCKET("CreateBucket", false),
+    DELETE_BUCKET("DeleteBucket", false),
+    DELETE_BUCKET_POLICY("DeleteBucketPolicy", false),
+    DELETE_BUCKET_WEBSITE("DeleteBucketWebsite", false),
+    DELETE_OBJECT("DeleteObject", true),
+    DELETE_OBJECT_TAGGING("DeleteObjectTagging", true),
+    DELETE_OBJECT_VERSION("DeleteObjectVersion", true),
+    DELETE_OBJECT_VERSION_TAGGING("DeleteObjectVersionTagging", true),
+    GET_ACCELERATE_CONFIGURATION("GetAccelerateConfiguration", false),
+    GET_BUCKET_ACL("GetBucketAcl", false),
+    GET_BUCKET_CORS("GetBucketCORS", false),
+    GET_BUCKET_LOCATION("GetBucketLocation", false),
+    GET_BUCKET_LOGGING("GetBucketLogging", false),
+    GET_BUCKET_NOTIFICATION("GetBucketNotification", false),
+    GET_BUCKET_OBJECT_LOCK_CONFIGURATION("GetBucketObjectLockConfiguration", false),
+    GET_BUCKET_OWNERSHIP_CONTROLS("GetBucketOwnershipControls", false),
+    GET_BUCKET_POLICY("GetBucketPolicy", false),
+    GET_BUCKET_POLICY_STATUS("GetBucketPolicyStatus", false),
+    GET_BUCKET_PUBLIC_ACCESS_BLOCK("GetBucketPublicAccessBlock", false),
+    GET_BUCKET_REQUEST_PAYMENT("GetBucketRequestPayment", false),
+    GET_BUCKET_TAGGING("GetBucketTagging", false),
+    GET_BUCKET_VERSIONING("GetBucketVersioning", false),
+    GET_BUCKET_WEBSITE("GetBucketWebsite", false),
+    GET_ENCRYPTION_CONFIGURATION("GetEncryptionConfiguration", false),
+    GET_INVENTORY_CONFIGURATION("GetInventoryConfiguration", false),
+    GET_LIFECYCLE_CONFIGURATION("GetLifecycleConfiguration", false),
+    GET_OBJECT("GetObject", true),
+    GET_OBJECT_ACL("GetObjectAcl", true),
+    GET_OBJECT_ATTRIBUTES("GetObjectAttributes", true),
+    GET_OBJECT_LEGAL_HOLD("GetObjectLegalHold", true),
+    GET_OBJECT_RETENTION("GetObjectRetention", true),
+    GET_OBJECT_TAGGING("GetObjectTagging", true),
+    GET_OBJECT_VERSION("GetObjectVersion", true),
+    GET_OBJECT_VERSION_ACL("GetObjectVersionAcl", true),
+    GET_OBJECT_VERSION_ATTRIBUTES("GetObjectVersionAttributes", true),
+    GET_OBJECT_VERSION_TAGGING("GetObjectVersionTagging", true),
+    GET_REPLICATION_CONFIGURATION("GetReplicationConfiguration", false),
+    LIST_ALL_MY_BUCKETS("ListAllMyBuckets", false),
+    LIST_BUCKET("ListBucket", false),
+    LIST_BUCKET_MULTIPART_UPLOADS("ListBucketMultipartUploads", false),
+    LIST_BUCKET_VERSIONS("ListBucketVersions", false),
+    LIST_MULTIPART_UPLOAD_PARTS("ListMultipartUploadParts", true),
+    PUT_ACCELERATE_CONFIGURATION("PutAccelerateConfiguration", false),
+    PUT_BUCKET_ACL("PutBucketAcl", false),
+    PUT_BUCKET_CORS("PutBucketCORS", false),
+    PUT_BUCKET_LOGGING("PutBucketLogging", false),
+    PUT_BUCKET_NOTIFICATION("PutBucketNotification", false),
+    PUT_BUCKET_OBJECT_LOCK_CONFIGURATION("PutBucketObjectLockConfiguration", false),
+    PUT_BUCKET_OWNERSHIP_CONTROLS("PutBucketOwnershipControls", false),
+    PUT_BUCKET_POLICY("PutBucketPolicy", false),
+    PUT_BUCKET_PUBLIC_ACCESS_BLOCK("PutBucketPublicAccessBlock", false),
+    PUT_BUCKET_REQUEST_PAYMENT("PutBucketRequestPayment", false),
+    PUT_BUCKET_TAGGING("PutBucketTagging", false),
+    PUT_BUCKET_VERSIONING("PutBucketVersioning", false),
+    PUT_BUCKET_WEBSITE("PutBucketWebsite", false),
+    PUT_ENCRYPTION_CONFIGURATION("PutEncryptionConfiguration", false),
+    PUT_INVENTORY_CONFIGURATION("PutInventoryConfiguration", false),
+    PUT_LIFECYCLE_CONFIGURATION("PutLifecycleConfiguration", false),
+    PUT_OBJECT("PutObject", true),
+    PUT_OBJECT_ACL("PutObjectAcl", true),
+    PUT_OBJECT_LEGAL_HOLD("PutObjectLegalHold", true),
+    PUT_OBJECT_RETENTION("PutObjectRetention", true),
+    PUT_OBJECT_TAGGING("PutObjectTagging", true),
+    PUT_OBJECT_VERSION_ACL("PutObjectVersionAcl", true),
+    PUT_OBJECT_VERSION_TAGGING("PutObjectVersionTagging", true),
+    PUT_REPLICATION_CONFIGURATION("PutReplicationConfiguration", false),
+    /** Reading an object as of a past time. */
+    GET_OBJECT_AS_OF(Action.EXTENSION, "GetObjectAsOf", true),
+    /** Listing a bucket as of a past time. */
+    LIST_BUCKET_AS_OF(Action.EXTENSION, "ListBucketAsOf", false);
+
+    /** The prefix of actions that S3 does not have. No {@code s3:} wildcard matches them. */
+    static final String EXTENSION = "cyx:";
+
+    private static final Set<Action> BUCKET_POLICY_ACTIONS =
+            EnumSet.complementOf(EnumSet.of(CREATE_BUCKET, LIST_ALL_MY_BUCKETS));
+
+    private final String lowerCase;
+    private final boolean onObject;
+
+    Action(String name, boolean onObject) {
+        this("s3:", name, onObject);
+    }
+
+    Action(String service, String name, boolean onObject) {
+        this.lowerCase = service + name.toLowerCase(Locale.ROOT);
+        this.onObject = onObject;
+    }
+
+    /**
+     * Returns the actions that a bucket policy may name: those that apply to an existing bucket.
+     */
+    static Set<Action> bucketPolicyActions() {
+        return BUCKET_POLICY_ACTIONS;
+    }
+
+    /** Returns whether the action's resource is an object rather than a bucket. */
+    public boolean onObject() {
+        return onObject;
+    }
+
+    /**
+     * Returns whether a bucket policy cannot grant this action, because a caller could use it to
+     * escalate privileges.
+     */
+    public boolean isOwnerOnly() {
+        return this == PUT_BUCKET_POLICY
+                || this == GET_BUCKET_POLICY
+                || this == DELETE_BUCKET_POLICY;
+    }
+
+    /** Returns whether the action permits an as-of read. */
+    public boolean readsHistory() {
+        return this == GET_OBJECT_AS_OF || this == LIST_BUCKET_AS_OF;
+    }
+
+    /** Returns the name used in policies, in lower case. */
+    String text() {
+        return lowerCase;
+    }
+}

@@ -1,0 +1,77 @@
+package io.cyxcloud.s3.policy.core;
+
+import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * The combined policies of a user or role: inline, attached, and inherited from groups.
+ *
+ * @param sessionPolicy the session policy, or null. Anything that it does not allow is denied
+ */
+public record IdentityPolicies(
+        List<Statement> statements, @Nullable List<Statement> sessionPolicy) {
+    public static final IdentityPolicies NONE = new IdentityPolicies(List.of(), null);
+
+    public IdentityPolicies {
+        statements = List.copyOf(statements);
+        sessionPolicy = sessionPolicy == null ? null : List.copyOf(sessionPolicy);
+    }
+
+    /**
+     * Returns these policies restricted by a role session policy.
+     *
+     * @param document the session policy, as returned by {@link #check}
+     * @param id the role id
+     */
+    public IdentityPolicies withSessionPolicy(String document, String id) {
+        return new IdentityPolicies(
+                statements,
+                IdentityPolicyParser.parse(IdentityPolicyParser.expandForRole(document, id)));
+    }
+
+    /**
+     * Validates an identity policy document.
+     *
+     * @return the document without whitespace, which would count against size limits
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception MalformedPolicy
+     */
+    public static String check(String document) {
+        var _ =
+                IdentityPolicyParser.parse(
+                        IdentityPolicyParser.expandForUser(document, "user", "id"));
+        return PolicyJson.compact(document);
+    }
+
+    public Verdict evaluate(PolicyRequest request) {
+        return evaluate(request.action().text(), request.resource(), request.values());
+    }
+
+    /**
+     * Evaluates an action of any service.
+     *
+     * @param action the action in lower case, such as {@code iam:createuser}
+     */
+    public Verdict evaluate(String action, String resource, ConditionValues values) {
+        if (sessionPolicy != null
+                && evaluate(sessionPolicy, action, resource, values) != Verdict.ALLOWED) {
+            return Verdict.DENIED;
+        }
+        return evaluate(statements, action, resource, values);
+    }
+
+    private static Verdict evaluate(
+            List<Statement> candidates, String action, String resource, ConditionValues values) {
+        return candidates.isEmpty()
+                ? Verdict.NO_MATCH
+                : Statement.evaluate(
+                        candidates, statement -> statement.covers(action, resource, values));
+    }
+
+    /** Returns whether there is at least one Allow statement. */
+    public boolean mayAllow() {
+        return statements.stream().anyMatch(Statement::allow);
+    }
+}

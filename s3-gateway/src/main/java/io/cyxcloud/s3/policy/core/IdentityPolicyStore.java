@@ -1,0 +1,123 @@
+package io.cyxcloud.s3.policy.core;
+
+import io.cyxcloud.events.identity.Entity;
+import io.cyxcloud.events.identity.EntityRow;
+import io.cyxcloud.events.identity.IdentityEvent;
+import io.cyxcloud.events.identity.IdentityEvent.EntityChanged;
+import io.cyxcloud.events.identity.IdentityEvent.EntityDeleted;
+import io.cyxcloud.events.identity.InlinePolicy;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * The policies of users, groups and roles, folded from identity events. The decider limits their
+ * number and size. Documents are parsed on demand and cached. One thread applies events; any thread
+ * may look up.
+ */
+public final class IdentityPolicyStore {
+    /** The total length of cached documents. Their parsed form takes ten times as much memory. */
+    private static final int CACHE_CHARS_MAX = 4 << 20;
+
+    /** Replaces a document that this version cannot parse, so that authorization fails closed. */
+    private static final List<Statement> DENY_ALL =
+            IdentityPolicyParser.parse(
+                    "{\"Statement\":{\"Effect\":\"Deny\",\"Action\":\"*\",\"Resource\":\"*\"}}");
+
+    private final Map<Entity, EntityRow> rows = new ConcurrentHashMap<>();
+    private final Map<String, List<Statement>> cache = new LinkedHashMap<>(16, 0.75f, true);
+    private int cachedChars; // both fields are guarded by the cache's monitor
+
+    public void apply(IdentityEvent.ForEntity event) {
+        switch (event) {
+            case EntityChanged changed -> rows.put(changed.row().entity(), changed.row());
+            case EntityDeleted deleted -> rows.remove(deleted.entity());
+        }
+    }
+
+    /** Returns the combined policies of a user and the user's groups. */
+    public IdentityPolicies ofUser(String name, String ownerId) {
+        EntityRow user = rows.get(Entity.user(name));
+        if (user == null) {
+            return IdentityPolicies.NONE;
+        }
+        return of(user, document -> IdentityPolicyParser.expandForUser(document, name, ownerId));
+    }
+
+    /** Returns a role's policies, or empty if no role has this name and id. */
+    public Optional<IdentityPolicies> ofRole(String name, String id) {
+        return Optional.ofNullable(rows.get(Entity.role(name)))
+                .filter(role -> role.id().equals(id))
+                .map(role ->
+                        of(role, document -> IdentityPolicyParser.expandForRole(document, id)));
+    }
+
+    /**
+     * Collects an entity's inline, attached and group policies.
+     *
+     * @param variables substitutes the entity's policy variables in a document
+     */
+    private IdentityPolicies of(EntityRow entity, UnaryOperator<String> variables) {
+        List<String> documents = new ArrayList<>();
+        add(entity, documents);
+        for (String group : entity.groups()) {
+            add(rows.get(Entity.group(group)), documents);
+        }
+        return new IdentityPolicies(
+                documents.stream()
+                        .flatMap(text -> parseCached(variables.apply(text)).stream())
+                        .toList(),
+                null);
+    }
+
+    private void add(@Nullable EntityRow entity, List<String> documents) {
+        if (entity == null) {
+            return;
+        }
+        entity.inline().stream().map(InlinePolicy::document).forEach(documents::add);
+        for (String name : entity.attached()) {
+            EntityRow policy = rows.get(Entity.policy(name));
+            if (policy != null) {
+                documents.add(policy.document());
+            }
+        }
+    }
+
+    private List<Statement> parseCached(String document) {
+        synchronized (cache) {
+            List<Statement> cached = cache.get(document);
+            if (cached != null) {
+                return cached;
+            }
+        }
+        List<Statement> parsed = parseOrDenyAll(document);
+        synchronized (cache) {
+            if (cache.put(document, parsed) == null) {
+                cachedChars += document.length();
+            }
+            Iterator<String> eldest = cache.keySet().iterator();
+            while (cachedChars > CACHE_CHARS_MAX) {
+                cachedChars -= eldest.next().length();
+                eldest.remove();
+            }
+        }
+        return parsed;
+    }
+
+    private static List<Statement> parseOrDenyAll(String document) {
+        try {
+            return IdentityPolicyParser.parse(document);
+        } catch (S3Exception e) {
+            return DENY_ALL;
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package io.cyxcloud.s3.policy.core;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Parses the JSON structure shared by all policy documents. Unknown elements are rejected, because
+ * ignoring part of a statement would change its meaning.
+ */
+final class PolicyJson {
+    private static final Set<String> VERSIONS = Set.of("2012-10-17", "2008-10-17");
+    private static final Set<String> POLICY = Set.of("Version", "Id", "Statement");
+
+    /** Limits condition values, because matching takes O(pattern * value) time. */
+    private static final int CONDITION_CHARS_MAX = 1_024;
+
+    private static final JsonMapper JSON =
+            JsonMapper.builder()
+                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .build();
+
+    private PolicyJson() {}
+
+    /** Parses a document, using the given function for each statement. */
+    static List<Statement> statements(String document, Function<JsonNode, Statement> statement) {
+        JsonNode root = read(document);
+        requireObject(root, POLICY, "the policy");
+        JsonNode version = root.get("Version");
+        if (version != null && !VERSIONS.contains(text(version, "Version"))) {
+            throw malformed("The policy must contain a valid version string");
+        }
+        optionalText(root, "Id");
+        JsonNode statements = root.get("Statement");
+        if (statements == null) {
+            throw malformed("Missing required field Statement");
+        }
+        List<Statement> parsed = new ArrayList<>();
+        for (JsonNode node : statements.isArray() ? statements : List.of(statements)) {
+            parsed.add(statement.apply(node));
+        }
+        if (parsed.isEmpty()) {
+            throw malformed("Could not parse the policy: Statement is empty!");
+        }
+        return parsed;
+    }
+
+    /** Returns the document without whitespace, which would count against size limits. */
+    static String compact(String document) {
+        return read(document).toString();
+    }
+
+    private static JsonNode read(String document) {
+        try {
+            return JSON.readTree(document);
+        } catch (JsonProcessingException e) {
+            throw malformed("Policies must be valid JSON and the first byte must be '{'");
+        }
+    }
+
+    static boolean effect(JsonNode statement) {
+        JsonNode effect = statement.get("Effect");
+        return switch (effect == null ? "" : effect.asText()) {
+            case "Allow" -> true;
+            case "Deny" -> false;
+            default -> throw malformed("Invalid effect: " + effect);
+        };
+    }
+
+    static boolean isInverted(JsonNode statement, String name) {
+        boolean inverted = statement.has("Not" + name);
+        if (inverted == statement.has(name)) {
+            throw malformed("A statement needs either " + name + " or Not" + name);
+        }
+        return inverted;
+    }
+
+    static JsonNode plainOrInverted(JsonNode statement, String name) {
+        JsonNode plain = statement.get(name);
+        return plain == null ? statement.get("Not" + name) : plain;
+    }
+
+    static List<Condition> conditions(JsonNode statement) {
+        JsonNode node = statement.get("Condition");
+        List<Condition> conditions = new ArrayList<>();
+        if (node == null) {
+            return conditions;
+        }
+        requireObject(node, null, "Condition");
+        for (Map.Entry<String, JsonNode> block : node.properties()) {
+            boolean ifExists = block.getKey().endsWith("IfExists");
+            String name = block.getKey().replaceFirst("IfExists$", "");
+            ConditionOperator operator = ConditionOperator.of(name);
+            if (operator == null || (ifExists && operator == ConditionOperator.NULL)) {
+                throw malformed("Invalid Condition type : " + block.getKey());
+            }
+            requireObject(block.getValue(), null, "Condition");
+            for (Map.Entry<String, JsonNode> entry : block.getValue().properties()) {
+                conditions.add(condition(operator, ifExists, entry.getKey(), entry.getValue()));
+            }
+        }
+        return conditions;
+    }
+
+    private static Condition condition(
+            ConditionOperator operator, boolean ifExists, String name, JsonNode values) {
+        ConditionKey key = ConditionKey.of(name);
+        if (key == null) {
+            throw malformed("Policy has an invalid condition key: " + name);
+        }
+        List<String> expected = texts(values, name);
+        requireShort(expected, name);
+        List<ConditionOperator.ValueTest> tests = new ArrayList<>();
+        for (String value : expected) {
+            ConditionOperator.ValueTest test = operator.test(value);
+            if (test == null) {
+                throw malformed("Invalid value of condition " + name + ": " + value);
+            }
+            tests.add(test);
+        }
+        return new Condition(operator, ifExists, key, key.tag(name), expected, tests);
+    }
+
+    private static void requireShort(List<String> expected, String name) {
+        if (expected.stream().anyMatch(value -> value.length() > CONDITION_CHARS_MAX)) {
+            throw malformed(
+                    "Condition " + name + " has more than " + CONDITION_CHARS_MAX + " characters");
+        }
+    }
+
+    static void requireObject(JsonNode node, @Nullable Set<String> known, String label) {
+        if (!node.isObject() || node.isEmpty()) {
+            throw malformed("Could not parse the policy: " + label + " is not an object");
+        }
+        for (Map.Entry<String, JsonNode> field : node.properties()) {
+            if (known != null && !known.contains(field.getKey())) {
+                throw malformed("Unknown field " + field.getKey());
+            }
+        }
+    }
+
+    static void optionalText(JsonNode node, String name) {
+        JsonNode value = node.get(name);
+        if (value != null && !value.isTextual()) {
+            throw malformed(name + " is not a string");
+        }
+    }
+
+    /** Parses a single value or a non-empty list. Numbers and booleans are returned as text. */
+    static List<String> texts(JsonNode node, String label) {
+        List<String> texts = new ArrayList<>();
+        for (JsonNode item : node.isArray() ? node : List.of(node)) {
+            texts.add(text(item, label));
+        }
+        if (texts.isEmpty()) {
+            throw malformed(label + " is empty");
+        }
+        return texts;
+    }
+
+    private static String text(JsonNode node, String label) {
+        if (!node.isTextual() && !node.isNumber() && !node.isBoolean()) {
+            throw malformed(label + " is neither a string nor a list of strings");
+        }
+        String text = node.asText();
+        if (text.contains("${")) {
+            throw malformed("Policy variables are not supported: " + text);
+        }
+        return text;
+    }
+
+    static S3Exception malformed(String reason) {
+        return S3Error.MALFORMED_POLICY.failure(reason);
+    }
+}

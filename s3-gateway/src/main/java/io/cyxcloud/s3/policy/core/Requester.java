@@ -1,0 +1,48 @@
+package io.cyxcloud.s3.policy.core;
+
+import io.cyxcloud.events.object.Grant;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The identity that sent a request. Every user is a separate account.
+ *
+ * @param ownerId null for an anonymous request
+ * @param userName empty if the requester is not a user
+ * @param roleName empty unless the requester assumed a role
+ * @param policies the requester's identity policies
+ */
+public record Requester(
+        @Nullable String ownerId, String userName, String roleName, IdentityPolicies policies) {
+    public static final Requester ANONYMOUS = new Requester(null, "");
+
+    /** Creates a requester without identity policies. */
+    public Requester(@Nullable String ownerId, String userName) {
+        this(ownerId, userName, "", IdentityPolicies.NONE);
+    }
+
+    /** Returns the requester for a web identity token. The issuer is given without its scheme. */
+    public static Requester ofProvider(String provider) {
+        return new Requester(Principals.ofProvider(provider).ownerId(), "");
+    }
+
+    /** Returns whether the requester belongs to an ACL group. */
+    boolean isIn(String group) {
+        return group.equals(Grant.ALL_USERS)
+                || (group.equals(Grant.AUTHENTICATED_USERS) && ownerId != null);
+    }
+
+    /** Returns the user or role name, which is unique in combination with the owner id. */
+    String name() {
+        return userName.isEmpty() ? roleName : userName;
+    }
+
+    /** Returns the principal ARN, or null for an anonymous request. */
+    public @Nullable String arn() {
+        if (ownerId == null) {
+            return null;
+        }
+        String name = !userName.isEmpty() ? "user/" + userName : "role/" + roleName;
+        return "arn:aws:iam::" + ownerId + ":" + (name().isEmpty() ? "root" : name);
+    }
+}

@@ -1,0 +1,86 @@
+package io.cyxcloud.s3.policy.core;
+
+import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
+
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * One statement of a policy.
+ *
+ * @param inverted which elements are in their negated form
+ * @param actions patterns in lower case
+ */
+public record Statement(
+        boolean allow,
+        Principals principals,
+        List<Glob> actions,
+        List<Glob> resources,
+        List<Condition> conditions,
+        Inverted inverted) {
+    /** NotPrincipal, NotAction and NotResource. */
+    record Inverted(boolean principal, boolean action, boolean resource) {}
+
+    public Statement {
+        actions = List.copyOf(actions);
+        resources = List.copyOf(resources);
+        conditions = List.copyOf(conditions);
+    }
+
+    /** Evaluates the applicable statements. An explicit deny overrides any allow. */
+    static Verdict evaluate(List<Statement> statements, Predicate<Statement> applies) {
+        boolean allowed = false;
+        for (Statement statement : statements) {
+            if (applies.test(statement)) {
+                if (!statement.allow()) {
+                    return Verdict.DENIED;
+                }
+                allowed = true;
+            }
+        }
+        return allowed ? Verdict.ALLOWED : Verdict.NO_MATCH;
+    }
+
+    boolean appliesTo(PolicyRequest request) {
+        return principals.contains(request.requester()) != inverted.principal
+                && covers(request.action().text(), request.resource(), request.values());
+    }
+
+    /**
+     * Returns whether the action, resource and conditions match, ignoring the principal.
+     *
+     * @param action the action in lower case
+     */
+    boolean covers(String action, String resource, ConditionValues values) {
+        return matchesAction(action)
+                && resources.stream().anyMatch(r -> r.matches(resource)) != inverted.resource
+                // fail closed if a condition cannot be evaluated
+                && conditions.stream().allMatch(c -> c.matches(values, !allow));
+    }
+
+    boolean matchesAction(Action action) {
+        return matchesAction(action.text());
+    }
+
+    /**
+     * An Allow grants a {@code cyx:} action only through an Action that starts with {@code cyx:}.
+     * Policies written for S3 use {@code *} and NotAction without meaning to expose deleted data.
+     */
+    private boolean matchesAction(String action) {
+        if (allow && action.startsWith(Action.EXTENSION)) {
+            return !inverted.action
+                    && actions.stream()
+                            .anyMatch(named ->
+                                    named.pattern().startsWith(Action.EXTENSION)
+                                            && named.matches(action));
+        }
+        return actions.stream().anyMatch(pattern -> pattern.matches(action)) != inverted.action;
+    }
+
+    /** Returns whether the statement grants public access. */
+    boolean isPublic() {
+        return allow
+                && principals.wildcard()
+                && conditions.stream().noneMatch(Condition::restrictsPrincipals);
+    }
+}

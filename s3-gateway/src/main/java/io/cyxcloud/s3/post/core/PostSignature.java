@@ -1,0 +1,102 @@
+package io.cyxcloud.s3.post.core;
+
+import io.cyxcloud.s3.auth.core.AmzDate;
+import io.cyxcloud.s3.auth.core.Authentication;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.Credentials;
+import io.cyxcloud.s3.auth.core.PayloadMode;
+import io.cyxcloud.s3.auth.core.SigV4;
+import io.cyxcloud.s3.auth.core.SigningScope;
+import io.cyxcloud.s3.protocol.core.Hashes;
+import io.cyxcloud.s3.protocol.core.Regions;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+
+import java.util.Arrays;
+import java.util.Base64;
+
+/**
+ * Authenticates a POST Object form. The string to sign is the Base64 policy exactly as sent.
+ * Signature Version 2 is accepted in forms only, because S3 accepts it there and web pages still
+ * use it.
+ *
+ * @param regions the regions that a credential scope may name
+ */
+public record PostSignature(Regions regions) {
+    private static final String POLICY = "policy";
+    private static final String TOKEN = "x-amz-security-token";
+
+    /**
+     * Verifies a form's signature. An unsigned form is anonymous.
+     *
+     * @param nowMs the current time in Unix ms
+     * @throws S3Exception InvalidArgument, InvalidAccessKeyId, SignatureDoesNotMatch, InvalidToken,
+     *     ExpiredToken
+     */
+    public Authentication authenticate(PostFields fields, Credentials credentials, long nowMs) {
+        if (fields.has("x-amz-algorithm")
+                || fields.has("x-amz-signature")
+                || fields.has("x-amz-credential")) {
+            return authenticateV4(fields, credentials, nowMs);
+        }
+        if (fields.has("awsaccesskeyid") || fields.has("signature")) {
+            return authenticateV2(fields, credentials, nowMs);
+        }
+        if (fields.has(POLICY)) {
+            fields.required("x-amz-signature"); // a policy without a signature is rejected
+        }
+        return new Authentication.Anonymous(new PayloadMode.Unsigned());
+    }
+
+    private Authentication authenticateV4(PostFields fields, Credentials credentials, long nowMs) {
+        if (!SigV4.ALGORITHM.equals(fields.required("x-amz-algorithm"))) {
+            throw invalid("x-amz-algorithm", "It must be " + SigV4.ALGORITHM);
+        }
+        String[] parts = fields.required("x-amz-credential").split("/", -1);
+        String date = fields.required("x-amz-date");
+        if (parts.length < 5
+                || !parts[parts.length - 1].equals(SigningScope.TERMINATOR)
+                || !parts[parts.length - 2].equals("s3")
+                || !regions.has(parts[parts.length - 3])) {
+            throw invalid(
+                    "x-amz-credential",
+                    "It must be <access key>/<yyyyMMdd>/%s/s3/aws4_request"
+                            .formatted(regions.own()));
+        }
+        SigningScope scope =
+                new SigningScope(parts[parts.length - 4], parts[parts.length - 3], "s3");
+        if (AmzDate.parse(date) == null || !date.startsWith(scope.date())) {
+            throw invalid(
+                    "x-amz-date",
+                    "It must be yyyyMMdd'T'HHmmss'Z' and match the date in x-amz-credential");
+        }
+        String accessKey = String.join("/", Arrays.copyOf(parts, parts.length - 4));
+        Credential credential = credentials.require(accessKey, fields.first(TOKEN), nowMs);
+        String expected = scope.key(credential.secretKey()).sign(fields.required(POLICY));
+        return verifySignature(credential, expected, fields.required("x-amz-signature"));
+    }
+
+    private static Authentication authenticateV2(
+            PostFields fields, Credentials credentials, long nowMs) {
+        Credential credential =
+                credentials.require(fields.required("awsaccesskeyid"), fields.first(TOKEN), nowMs);
+        byte[] mac = Hashes.hmacSha1(credential.secretKey(), fields.required(POLICY));
+        return verifySignature(
+                credential, Base64.getEncoder().encodeToString(mac), fields.required("signature"));
+    }
+
+    private static Authentication verifySignature(
+            Credential credential, String expected, String actual) {
+        if (!Hashes.constantTimeEquals(expected, actual)) {
+            throw S3Error.SIGNATURE_DOES_NOT_MATCH
+                    .failure()
+                    .with("AWSAccessKeyId", credential.accessKey())
+                    .with("SignatureProvided", actual);
+        }
+        return new Authentication.SignedForm(credential);
+    }
+
+    private static S3Exception invalid(String field, String reason) {
+        return S3Error.INVALID_ARGUMENT.failure(field + ": " + reason).with("ArgumentName", field);
+    }
+}

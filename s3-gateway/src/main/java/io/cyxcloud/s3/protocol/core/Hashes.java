@@ -1,0 +1,72 @@
+package io.cyxcloud.s3.protocol.core;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/** The JDK's hash functions, without their checked exceptions. */
+public final class Hashes {
+    /** SHA-256 of the empty string, in hex. */
+    public static final String EMPTY_SHA256 =
+            "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
+
+    private Hashes() {}
+
+    public static MessageDigest md5() {
+        return digest("MD5");
+    }
+
+    public static MessageDigest sha1() {
+        return digest("SHA-1");
+    }
+
+    public static MessageDigest sha256() {
+        return digest("SHA-256");
+    }
+
+    public static String sha256Hex(String text) {
+        return hex(sha256().digest(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    public static String hex(byte[] bytes) {
+        return HexFormat.of().formatHex(bytes);
+    }
+
+    public static byte[] hmacSha256(byte[] key, String text) {
+        return hmac("HmacSHA256", key, text);
+    }
+
+    /** Computes the HMAC that Signature Version 2 uses. */
+    public static byte[] hmacSha1(String key, String text) {
+        return hmac("HmacSHA1", key.getBytes(StandardCharsets.UTF_8), text);
+    }
+
+    private static byte[] hmac(String algorithm, byte[] key, String text) {
+        try {
+            Mac mac = Mac.getInstance(algorithm);
+            mac.init(new SecretKeySpec(key, algorithm));
+            return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e); // every JDK provides these algorithms
+        }
+    }
+
+    /** Compares two strings in time that does not depend on where they differ. */
+    public static boolean constantTimeEquals(String a, String b) {
+        return MessageDigest.isEqual(
+                a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static MessageDigest digest(String algorithm) {
+        try {
+            return MessageDigest.getInstance(algorithm);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e); // every JDK provides these algorithms
+        }
+    }
+}

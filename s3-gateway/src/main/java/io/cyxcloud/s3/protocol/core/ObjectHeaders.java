@@ -1,0 +1,140 @@
+package io.cyxcloud.s3.protocol.core;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The metadata that an upload's headers attach to an object.
+ *
+ * @param system system headers such as content-type, by lower-case name
+ * @param user user metadata by lower-case name, without {@code x-amz-meta-}
+ */
+public record ObjectHeaders(Map<String, String> system, Map<String, String> user) {
+    /** Limit on the names and values of user metadata, in UTF-8 bytes. */
+    public static final int USER_METADATA_BYTES_MAX = 2048;
+
+    /** Limit on the system headers, which S3 returns unchanged. */
+    public static final int SYSTEM_BYTES_MAX = 6144;
+
+    /** The location to which website requests for the object are redirected. */
+    public static final String REDIRECT = "x-amz-website-redirect-location";
+
+    private static final Pattern ADDRESS = Pattern.compile("(?:/|https?://)[!-~]{0,2040}");
+
+    private static final String USER_PREFIX = "x-amz-meta-";
+    private static final List<String> SYSTEM =
+            List.of(
+                    "cache-control",
+                    "content-disposition",
+                    "content-encoding",
+                    "content-language",
+                    "content-type",
+                    "expires");
+    private static final String AWS_CHUNKED = "aws-chunked";
+    private static final String TYPE_DEFAULT = "binary/octet-stream";
+
+    public ObjectHeaders {
+        system = Map.copyOf(system);
+        user = Map.copyOf(user);
+    }
+
+    /**
+     * Extracts the object metadata from a request's headers.
+     *
+     * @throws S3Exception MetadataTooLarge, InvalidRedirectLocation
+     */
+    public static ObjectHeaders of(Headers headers) {
+        Map<String, String> system = new TreeMap<>();
+        Map<String, String> user = new TreeMap<>();
+        for (String name : SYSTEM) {
+            String value = headers.first(name);
+            value = name.equals("content-encoding") ? withoutAwsChunked(value) : value;
+            if (value != null && !value.isEmpty()) {
+                system.put(name, value);
+            }
+        }
+        system.putIfAbsent("content-type", TYPE_DEFAULT);
+        redirect(headers).ifPresent(address -> system.put(REDIRECT, address));
+        for (String name : headers.names()) {
+            if (name.startsWith(USER_PREFIX)) {
+                user.put(
+                        name.substring(USER_PREFIX.length()),
+                        headers.all(name).stream()
+                                .map(String::strip)
+                                .collect(Collectors.joining(",")));
+            }
+        }
+        check(user, USER_METADATA_BYTES_MAX);
+        check(system, SYSTEM_BYTES_MAX);
+        return new ObjectHeaders(system, user);
+    }
+
+    /**
+     * Returns the metadata for a copy. The redirect location comes from the request, not from the
+     * source.
+     */
+    public ObjectHeaders ofCopy(Headers headers) {
+        Map<String, String> copied = new TreeMap<>(system);
+        copied.remove(REDIRECT);
+        redirect(headers).ifPresent(address -> copied.put(REDIRECT, address));
+        return new ObjectHeaders(copied, user);
+    }
+
+    private static Optional<String> redirect(Headers headers) {
+        Optional<String> address = Optional.ofNullable(headers.first(REDIRECT));
+        if (address.isPresent() && !ADDRESS.matcher(address.get()).matches()) {
+            throw S3Error.INVALID_REDIRECT_LOCATION.failure();
+        }
+        return address;
+    }
+
+    private static void check(Map<String, String> fields, int bytesMax) {
+        int size =
+                fields.entrySet().stream()
+                        .mapToInt(e -> bytes(e.getKey()) + bytes(e.getValue()))
+                        .sum();
+        if (size > bytesMax) {
+            throw S3Error.METADATA_TOO_LARGE
+                    .failure()
+                    .with("Size", Integer.toString(size))
+                    .with("MaxSizeAllowed", Integer.toString(bytesMax));
+        }
+    }
+
+    private static int bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    /** Removes aws-chunked, which describes the transfer and not the object. */
+    private static @Nullable String withoutAwsChunked(@Nullable String encodings) {
+        if (encodings == null || !encodings.toLowerCase(Locale.ROOT).contains(AWS_CHUNKED)) {
+            return encodings;
+        }
+        return Arrays.stream(encodings.split(",", -1))
+                .map(String::strip)
+                .filter(e -> !e.toLowerCase(Locale.ROOT).equals(AWS_CHUNKED))
+                .collect(Collectors.joining(", "));
+    }
+
+    /**
+     * Returns the value in header-safe form, as an RFC 2047 encoded word unless it is printable
+     * ASCII.
+     */
+    public static String printable(String value) {
+        return value.chars().allMatch(c -> c >= 0x20 && c < 0x7f)
+                ? value
+                : "=?UTF-8?B?"
+                        + Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8))
+                        + "?=";
+    }
+}

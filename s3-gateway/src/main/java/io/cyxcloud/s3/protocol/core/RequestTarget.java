@@ -1,0 +1,35 @@
+package io.cyxcloud.s3.protocol.core;
+
+import java.util.regex.Pattern;
+
+/**
+ * Sanitizes a request's path and query for logging, so that a logged request cannot be replayed.
+ */
+public final class RequestTarget {
+    private static final int CHARS_MAX = 1_024;
+    private static final String TRUNCATION_MARKER = "...[truncated]";
+    private static final Pattern SECRETS =
+            Pattern.compile(
+                    "((?:X-Amz-Signature|X-Amz-Security-Token|Signature|-customer-key)=)[^&]*",
+                    Pattern.CASE_INSENSITIVE);
+
+    private RequestTarget() {}
+
+    /**
+     * Redacts signatures, tokens and customer keys, and truncates the result to 1,024 characters.
+     */
+    public static String sanitize(String target) {
+        String redacted =
+                target.indexOf('?') < 0 ? target : SECRETS.matcher(target).replaceAll("$1...");
+        return truncate(redacted, CHARS_MAX);
+    }
+
+    /**
+     * Truncates text to {@code charsMax} characters for the access log, and marks the truncation.
+     */
+    public static String truncate(String text, int charsMax) {
+        return text.length() <= charsMax
+                ? text
+                : text.substring(0, charsMax - TRUNCATION_MARKER.length()) + TRUNCATION_MARKER;
+    }
+}

@@ -1,0 +1,62 @@
+package io.cyxcloud.s3.protocol.core;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Rejects a request, and carries everything needed for the error response. It has no stack trace,
+ * because it is control flow for client errors and not an invariant violation.
+ */
+public final class S3Exception extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final S3Error error;
+    private final transient Map<String, String> details;
+    private final transient Map<String, String> headers;
+
+    public S3Exception(S3Error error, String message) {
+        this(error, message, Map.of(), Map.of());
+    }
+
+    private S3Exception(
+            S3Error error,
+            String message,
+            Map<String, String> details,
+            Map<String, String> headers) {
+        super(message, null, false, false);
+        this.error = error;
+        this.details = details;
+        this.headers = headers;
+    }
+
+    /** Returns a copy with one more element in the error document. */
+    public S3Exception with(String element, String value) {
+        Map<String, String> more = new LinkedHashMap<>(details);
+        more.put(element, value);
+        return new S3Exception(error, text(), more, headers);
+    }
+
+    /** Returns a copy with the given response headers. */
+    public S3Exception withHeaders(Map<String, String> more) {
+        return new S3Exception(error, text(), details, Map.copyOf(more));
+    }
+
+    public S3Error error() {
+        return error;
+    }
+
+    public String text() {
+        String message = getMessage();
+        return message == null ? error.message() : message;
+    }
+
+    /** Returns the additional response headers. */
+    public Map<String, String> headers() {
+        return headers;
+    }
+
+    /** Returns the additional elements of the error document, in order. */
+    public Map<String, String> details() {
+        return details;
+    }
+}

@@ -1,0 +1,135 @@
+package io.cyxcloud.s3.protocol.core;
+
+import io.cyxcloud.events.object.ChecksumType;
+import io.cyxcloud.events.object.UploadChecksum;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Locale;
+
+/** Parses the checksum headers of multipart uploads. */
+public final class UploadChecksums {
+    private static final String ALGORITHM = "x-amz-checksum-algorithm";
+    private static final String TYPE = "x-amz-checksum-type";
+
+    private UploadChecksums() {}
+
+    /**
+     * Returns the checksum that CreateMultipartUpload requests, or null if there is none.
+     *
+     * @throws S3Exception InvalidRequest
+     */
+    public static @Nullable UploadChecksum requested(Headers headers) {
+        String name = headers.first(ALGORITHM);
+        ChecksumType type = type(headers);
+        if (name == null) {
+            if (type != null) {
+                throw S3Error.INVALID_REQUEST.failure(
+                        "The x-amz-checksum-type header can only be used with the"
+                                + " x-amz-checksum-algorithm header.");
+            }
+            return null;
+        }
+        ChecksumAlgorithm algorithm = ChecksumAlgorithm.ofName(name);
+        if (algorithm == null) {
+            throw S3Error.INVALID_REQUEST.failure(
+                    "Checksum algorithm provided is unsupported. Please try again with any of"
+                            + " the valid types: [CRC32, CRC32C, CRC64NVME, SHA1, SHA256]");
+        }
+        ChecksumType chosen = type == null ? defaultType(algorithm) : type;
+        if (!UploadChecksum.isSupported(algorithm.name(), chosen)) {
+            throw S3Error.INVALID_REQUEST.failure(
+                    "The %s checksum type cannot be used with the %s checksum algorithm."
+                            .formatted(chosen, lower(algorithm)));
+        }
+        return new UploadChecksum(algorithm.name(), chosen);
+    }
+
+    private static ChecksumType defaultType(ChecksumAlgorithm algorithm) {
+        return algorithm == ChecksumAlgorithm.CRC64NVME
+                ? ChecksumType.FULL_OBJECT
+                : ChecksumType.COMPOSITE;
+    }
+
+    private static @Nullable ChecksumType type(Headers headers) {
+        String text = headers.first(TYPE);
+        if (text == null) {
+            return null;
+        }
+        for (ChecksumType type : ChecksumType.values()) {
+            if (type.name().equals(text.toUpperCase(Locale.ROOT))) {
+                return type;
+            }
+        }
+        throw S3Error.INVALID_REQUEST.failure("Value for x-amz-checksum-type header is invalid.");
+    }
+
+    /** Returns whether CompleteMultipartUpload has any header about the object's checksum. */
+    public static boolean arePresent(Headers headers) {
+        return headers.has(TYPE) || !given(headers).isEmpty();
+    }
+
+    /**
+     * Returns the Base64 checksum that CompleteMultipartUpload expects, or null if it sends none.
+     *
+     * @param rule the checksum that the upload was created with
+     * @throws S3Exception InvalidRequest
+     */
+    public static @Nullable String expected(Headers headers, @Nullable UploadChecksum rule) {
+        ChecksumType type = type(headers);
+        if (type != null && (rule == null || rule.type() != type)) {
+            throw S3Error.INVALID_REQUEST.failure(
+                    "The upload was created using the %s checksum mode. The complete request must"
+                                    .formatted(rule == null ? null : rule.type())
+                            + " use the same checksum mode.");
+        }
+        List<ChecksumAlgorithm> given = given(headers);
+        if (given.isEmpty()) {
+            return null;
+        }
+        if (given.size() > 1) {
+            throw S3Error.INVALID_REQUEST.failure(
+                    "Expecting a single x-amz-checksum- header. Multiple checksum Types are not"
+                            + " allowed.");
+        }
+        ChecksumAlgorithm algorithm = given.getFirst();
+        checkAlgorithm(algorithm, rule);
+        String value = String.valueOf(headers.first(algorithm.header()));
+        int dash = value.indexOf('-');
+        boolean counted = dash >= 0 && rule != null && rule.type() == ChecksumType.COMPOSITE;
+        if (!algorithm.isValid(counted ? value.substring(0, dash) : value)) {
+            throw S3Error.BAD_DIGEST.failure(
+                    "Value for " + algorithm.header() + " header is invalid.");
+        }
+        return value;
+    }
+
+    private static List<ChecksumAlgorithm> given(Headers headers) {
+        return List.of(ChecksumAlgorithm.values()).stream()
+                .filter(algorithm -> headers.has(algorithm.header()))
+                .toList();
+    }
+
+    /**
+     * Checks that a part or the object uses the algorithm that the upload was created with.
+     *
+     * @throws S3Exception InvalidRequest
+     */
+    public static void checkAlgorithm(ChecksumAlgorithm actual, @Nullable UploadChecksum rule) {
+        if (rule == null || !rule.algorithm().equals(actual.name())) {
+            throw S3Error.INVALID_REQUEST.failure(
+                    "Checksum Type mismatch occurred, expected checksum Type: %s, actual checksum"
+                                    .formatted(
+                                            rule == null
+                                                    ? null
+                                                    : rule.algorithm().toLowerCase(Locale.ROOT))
+                            + " Type: "
+                            + lower(actual));
+        }
+    }
+
+    private static String lower(ChecksumAlgorithm algorithm) {
+        return algorithm.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,108 @@
+package io.cyxcloud.s3.request;
+
+import io.cyxcloud.events.object.StreamOrigin;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.UploadId;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.ingest.InlineBodies;
+import io.cyxcloud.ingest.api.StreamReader;
+import io.cyxcloud.ingest.api.StreamWriter;
+import io.cyxcloud.ingest.keys.KeyChoice;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.s3.acl.core.Ownership;
+import io.cyxcloud.s3.auth.core.Credentials;
+import io.cyxcloud.s3.protocol.core.Regions;
+
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The dependencies and settings that S3 operation handlers share. Thread-safe.
+ *
+ * @param inlineSizeBytesMax bodies up to this size are stored inline in the event log
+ * @param regions the regions in which buckets can be created
+ * @param nowMs supplies the current time in Unix ms
+ * @param ids supplies random ids
+ * @param ownership the default object ownership setting of new buckets
+ * @param credentials looks up access keys and owner names
+ * @param customerKeysWithoutTls whether SSE-C keys are accepted over a network without TLS
+ * @param lifecycleDayMs the length of a day in new lifecycle configurations
+ * @param notificationTargets the names of the configured notification targets
+ * @param bucketsPerUserMax the bucket limit of users whose quota sets none; 0 for no limit
+ */
+public record Backend(
+        Metadata metadata,
+        StreamWriter writer,
+        StreamReader reader,
+        InlineBodies inline,
+        int inlineSizeBytesMax,
+        Regions regions,
+        LongSupplier nowMs,
+        Supplier<UUID> ids,
+        Ownership ownership,
+        Credentials credentials,
+        boolean customerKeysWithoutTls,
+        long lifecycleDayMs,
+        Set<String> notificationTargets,
+        int bucketsPerUserMax) {
+    /** Returns a copy that wraps data keys with the chosen key. */
+    public Backend withKey(KeyChoice choice) {
+        return copyWith(metadata, writer.with(choice), reader.with(choice), inline.with(choice));
+    }
+
+    /** Returns a copy that labels new streams with their origin. */
+    public Backend withOrigin(StreamOrigin origin) {
+        return copyWith(metadata, writer.withOrigin(origin), reader, inline);
+    }
+
+    /** Returns a copy that allows stale metadata reads. */
+    public Backend staleOk() {
+        return copyWith(metadata.staleOk(), writer, reader.staleOk(), inline);
+    }
+
+    private Backend copyWith(
+            Metadata otherMetadata,
+            StreamWriter otherWriter,
+            StreamReader otherReader,
+            InlineBodies otherInline) {
+        return new Backend(
+                otherMetadata,
+                otherWriter,
+                otherReader,
+                otherInline,
+                inlineSizeBytesMax,
+                regions,
+                nowMs,
+                ids,
+                ownership,
+                credentials,
+                customerKeysWithoutTls,
+                lifecycleDayMs,
+                notificationTargets,
+                bucketsPerUserMax);
+    }
+
+    /** Returns this endpoint's region. */
+    public String region() {
+        return regions.own();
+    }
+
+    public CommandId commandId() {
+        return new CommandId(ids.get());
+    }
+
+    public StreamId streamId() {
+        return new StreamId(ids.get());
+    }
+
+    public VersionId versionId() {
+        return new VersionId(ids.get());
+    }
+
+    public UploadId uploadId() {
+        return new UploadId(ids.get());
+    }
+}

@@ -1,0 +1,76 @@
+package io.cyxcloud.s3.request;
+
+import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
+import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.value.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Function;
+
+/**
+ * Handles GET, PUT and DELETE of a bucket configuration document.
+ *
+ * @param validator validates a request body and returns the document to store
+ * @param whenAbsent returns the response body, or throws, if the bucket has no such document
+ * @param putStatus the HTTP status of a successful PUT
+ */
+public record BucketSettingHandler(
+        BucketSetting setting,
+        Function<byte[], String> validator,
+        Function<S3Call, String> whenAbsent,
+        int putStatus)
+        implements OperationHandler {
+    private static final int DOCUMENT_BYTES_MAX = 128 << 10;
+
+    @Override
+    public Reply handle(S3Call call) throws IOException {
+        BucketRow bucket = call.bucketRow();
+        return switch (call.head().method()) {
+            case "PUT" -> {
+                String document = validator.apply(call.document(DOCUMENT_BYTES_MAX));
+                set(call, bucket, setting, Bytes.copyOf(document.getBytes(StandardCharsets.UTF_8)));
+                yield Reply.empty(putStatus);
+            }
+            case "DELETE" -> {
+                set(call, bucket, setting, null);
+                yield Reply.empty(204);
+            }
+            default ->
+                    Reply.xml(
+                            call.backend()
+                                    .metadata()
+                                    .setting(bucket.name(), setting)
+                                    .map(row -> text(row.document()))
+                                    .orElseGet(() -> whenAbsent.apply(call)));
+        };
+    }
+
+    /**
+     * Stores a bucket setting.
+     *
+     * @param document the new value, or null to remove the setting
+     */
+    public static void set(
+            S3Call call, BucketRow bucket, BucketSetting setting, @Nullable Bytes document) {
+        Backend backend = call.backend();
+        var _ =
+                S3ErrorMapper.done(
+                        backend.metadata()
+                                .execute(
+                                        new ConfigureBucket(
+                                                backend.commandId(),
+                                                bucket.name(),
+                                                setting,
+                                                document,
+                                                backend.nowMs().getAsLong(),
+                                                bucket.bucket())));
+    }
+
+    private static String text(Bytes document) {
+        return new String(document.toArray(), StandardCharsets.UTF_8);
+    }
+}

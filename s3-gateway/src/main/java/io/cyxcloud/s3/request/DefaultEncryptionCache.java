@@ -1,0 +1,37 @@
+package io.cyxcloud.s3.request;
+
+import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.s3.cache.Remembered;
+import io.cyxcloud.s3.encryption.core.BucketProtection;
+import io.cyxcloud.s3.encryption.core.RequestedEncryption;
+
+/** Caches each bucket's default encryption setting. Thread-safe. */
+public final class DefaultEncryptionCache {
+    private static final int BUCKETS_MAX = 10_000;
+
+    private final Metadata metadata;
+    private final Remembered<RequestedEncryption> cache = new Remembered<>(BUCKETS_MAX);
+
+    public DefaultEncryptionCache(Metadata metadata) {
+        this.metadata = metadata;
+    }
+
+    /** Returns the bucket's setting, at most {@link Remembered#TIME} old. */
+    RequestedEncryption of(BucketRow bucket) {
+        return cache.of(
+                bucket,
+                () ->
+                        metadata.setting(bucket.name(), BucketSetting.ENCRYPTION)
+                                .map(row ->
+                                        BucketProtection.defaultEncryption(
+                                                row.document().toArray()))
+                                .orElse(new RequestedEncryption.SseS3()));
+    }
+
+    /** Invalidates a bucket's entry after this gateway changed the setting. */
+    public void invalidate(String bucket) {
+        cache.forget(bucket);
+    }
+}

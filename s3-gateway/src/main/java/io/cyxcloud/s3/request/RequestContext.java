@@ -1,0 +1,88 @@
+package io.cyxcloud.s3.request;
+
+import io.cyxcloud.s3.auth.core.AccessKeyLimiter;
+import io.cyxcloud.s3.auth.core.Authentication;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.SigV4;
+import io.cyxcloud.s3.protocol.core.Addressing.Resource;
+import io.cyxcloud.s3.protocol.core.Operation;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects facts about a request for reporting when it ends, whether or not it succeeds. A value is
+ * null if the request was rejected before the value was known. Not thread-safe.
+ */
+public final class RequestContext {
+    private final String requestId;
+    private @Nullable Operation operation;
+    private @Nullable Resource resource;
+    private @Nullable Credential sender;
+    private @Nullable Runnable end;
+
+    public RequestContext(String requestId) {
+        this.requestId = requestId;
+    }
+
+    /** Returns the request id that is sent in the response. */
+    public String requestId() {
+        return requestId;
+    }
+
+    public @Nullable Operation operation() {
+        return operation;
+    }
+
+    public @Nullable Resource resource() {
+        return resource;
+    }
+
+    /**
+     * Returns the authenticated sender, or null if the request is anonymous or not yet
+     * authenticated.
+     */
+    public @Nullable Credential sender() {
+        return sender;
+    }
+
+    /** Keeps the first operation, because POST Object is dispatched again as PutObject. */
+    public void set(Operation value) {
+        operation = operation == null ? value : operation;
+    }
+
+    public void set(Resource value) {
+        resource = value;
+    }
+
+    /** Records the authenticated sender. */
+    public void set(Credential value) {
+        sender = value;
+    }
+
+    public void set(Authentication signature) {
+        sender =
+                switch (signature) {
+                    case SigV4.Verified verified -> verified.credential();
+                    case Authentication.SignedForm form -> form.credential();
+                    case Authentication.Anonymous _ -> null;
+                };
+    }
+
+    /**
+     * Counts the request against its sender's limits, only once even if it is dispatched again.
+     *
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception SlowDown
+     */
+    public void begin(AccessKeyLimiter limits) {
+        if (sender != null && end == null) {
+            end = limits.begin(sender.accessKey(), System.nanoTime());
+        }
+    }
+
+    /** Releases the request's slot in its sender's limits. */
+    public void end() {
+        if (end != null) {
+            end.run();
+        }
+    }
+}

@@ -1,0 +1,368 @@
+package io.cyxcloud.s3.request;
+
+import io.cyxcloud.events.object.Acl;
+import io.cyxcloud.events.object.ObjectTemplate;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.query.StoredSize;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.s3.auth.RequestAuthorizer;
+import io.cyxcloud.s3.auth.RequiredPermission;
+import io.cyxcloud.s3.auth.core.Authentication;
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.SigV4;
+import io.cyxcloud.s3.body.RequestBody;
+import io.cyxcloud.s3.body.Upload;
+import io.cyxcloud.s3.encryption.core.RequestedEncryption;
+import io.cyxcloud.s3.operations.core.ApiOperation;
+import io.cyxcloud.s3.policy.core.Action;
+import io.cyxcloud.s3.policy.core.BucketAcls;
+import io.cyxcloud.s3.protocol.core.Addressing.Resource;
+import io.cyxcloud.s3.protocol.core.CopySource;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.ObjectNames;
+import io.cyxcloud.s3.protocol.core.Owner;
+import io.cyxcloud.s3.protocol.core.Query;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.protocol.core.UriCodec;
+import io.cyxcloud.s3.quota.QuotaEnforcer;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * An authenticated or anonymous S3 request. Handlers obtain buckets through this class, which
+ * returns a bucket only if the sender has the required permissions on it. Used by one thread at a
+ * time.
+ *
+ * @param api the request members that the operation accepts
+ * @param permissions the permissions that the request requires on its target bucket
+ * @param encryption the buckets' default encryption settings
+ * @param quotas the storage quota enforcer
+ * @param context collects facts for reporting when the request ends
+ */
+public record S3Call(
+        ApiOperation api,
+        RequestHead head,
+        Resource resource,
+        Authentication signature,
+        RequestBody body,
+        Backend backend,
+        RequestAuthorizer authorizer,
+        List<RequiredPermission> permissions,
+        DefaultEncryptionCache encryption,
+        QuotaEnforcer quotas,
+        RequestContext context) {
+    private static final String EXPECTED_OWNER = "x-amz-expected-bucket-owner";
+    private static final String EXPECTED_SOURCE_OWNER = "x-amz-source-expected-bucket-owner";
+
+    public Headers headers() {
+        return head.headers();
+    }
+
+    /** Returns the request URL without its query. */
+    public String url() {
+        String host = headers().first("host");
+        return (authorizer.peer().secure() ? "https://" : "http://")
+                + (host == null ? "" : host)
+                + UriCodec.encodePath(head.path());
+    }
+
+    public Query query() {
+        return head.query();
+    }
+
+    /**
+     * Returns the credential that signed the request.
+     *
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception AccessDenied if the request is anonymous
+     */
+    public Credential caller() {
+        return switch (signature) {
+            case SigV4.Verified verified -> verified.credential();
+            case Authentication.SignedForm form -> form.credential();
+            case Authentication.Anonymous _ -> throw S3Error.ACCESS_DENIED.failure();
+        };
+    }
+
+    public boolean isAnonymous() {
+        return signature instanceof Authentication.Anonymous;
+    }
+
+    public String bucketName() {
+        String bucket = resource.bucket();
+        if (bucket == null) {
+            throw S3Error.METHOD_NOT_ALLOWED.failure();
+        }
+        return bucket;
+    }
+
+    public String key() {
+        String key = resource.key();
+        if (key == null) {
+            throw S3Error.METHOD_NOT_ALLOWED.failure();
+        }
+        return key;
+    }
+
+    /**
+     * Returns the bucket id, possibly from the cache. Object calls detect a deleted bucket
+     * themselves.
+     */
+    public BucketId bucket() {
+        return resolved(bucketName(), EXPECTED_OWNER, permissions).bucket();
+    }
+
+    /** Returns the id of a copy's source bucket, if the sender may read the source object. */
+    public BucketId sourceBucket(CopySource source) {
+        return resolved(source.bucket(), EXPECTED_SOURCE_OWNER, List.of(readPermission(source)))
+                .bucket();
+    }
+
+    private static RequiredPermission readPermission(CopySource source) {
+        VersionName version = source.version();
+        return RequiredPermission.onObject(
+                        version == null ? Action.GET_OBJECT : Action.GET_OBJECT_VERSION,
+                        source.key(),
+                        version == null ? null : version.text())
+                .deferredUntilLookup();
+    }
+
+    /** Authorizes reading a copy source against its ACL and tags. */
+    public void authorizeSource(CopySource source, ObjectVersion found) {
+        List<RequiredPermission> read = List.of(readPermission(source));
+        BucketRow row = resolved(source.bucket(), EXPECTED_SOURCE_OWNER, read);
+        if (!authorizer.allowsAfterLookup(row, read, found.acl(), found.tags(), false)) {
+            throw S3Error.ACCESS_DENIED.failure();
+        }
+    }
+
+    /**
+     * Authorizes the request against the ACL and tags of the object that was looked up.
+     *
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception AccessDenied
+     */
+    public void authorizeFound(ObjectVersion found) {
+        authorizeFound(found.acl(), found.tags());
+    }
+
+    /**
+     * Authorizes an as-of read with the object's past and latest tags, each with and without its
+     * version id, so that a time cannot bypass a Deny on tags or on {@code s3:VersionId}.
+     *
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception AccessDenied
+     */
+    public void authorizeFoundAsOf(VersionParameter.Found found) {
+        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, permissions);
+        String versionId = found.row().name().text();
+        List<RequiredPermission> both =
+                permissions.stream()
+                        .flatMap(permission ->
+                                Stream.of(permission, permission.withVersion(versionId)))
+                        .toList();
+        Acl acl = found.row().version().acl();
+        if (!tagSets(found)
+                .allMatch(tags -> authorizer.allowsAfterLookup(row, both, acl, tags, true))) {
+            throw S3Error.ACCESS_DENIED.failure();
+        }
+    }
+
+    private static Stream<Map<String, String>> tagSets(VersionParameter.Found found) {
+        return Stream.concat(Stream.of(found.row().version().tags()), found.latestTags().stream());
+    }
+
+    /** Returns whether the sender may also perform {@code action} on the object that was found. */
+    public boolean allows(Action action, VersionParameter.Found found) {
+        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, permissions);
+        RequiredPermission permission =
+                RequiredPermission.onObject(action, key(), query().first("versionId"));
+        return authorizer.allows(row, tagSets(found).map(permission::withTags).toList());
+    }
+
+    /** Like {@link #authorizeFound(ObjectVersion)}, for an upload. */
+    public void authorizeFound(ObjectTemplate upload) {
+        authorizeFound(upload.acl(), Map.of());
+    }
+
+    private void authorizeFound(@Nullable Acl acl, Map<String, String> tags) {
+        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, permissions);
+        if (!authorizer.allowsAfterLookup(row, permissions, acl, tags, false)) {
+            throw S3Error.ACCESS_DENIED.failure();
+        }
+    }
+
+    /** Returns the bucket's default encryption for new objects. */
+    public RequestedEncryption defaultEncryption() {
+        return encryption.of(resolved(bucketName(), EXPECTED_OWNER, permissions));
+    }
+
+    /** Binds a storage class to the bucket's region. */
+    public StorageClass inRegion(StorageClass rules) {
+        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, permissions);
+        return backend.regions().bind(rules, row.location());
+    }
+
+    /**
+     * Counts a write against the quotas of the bucket and its owner.
+     *
+     * @param objectCount the number of new versions
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception QuotaExceeded
+     */
+    public void reserveQuota(int objectCount, long sizeBytes) {
+        quotas.reserve(
+                resolved(bucketName(), EXPECTED_OWNER, permissions),
+                new StoredSize(objectCount, sizeBytes));
+    }
+
+    /** Returns the bucket's ACL settings. */
+    public BucketAcls acls() {
+        return authorizer.acls(resolved(bucketName(), EXPECTED_OWNER, permissions));
+    }
+
+    /**
+     * Returns a function that resolves an object's stored owner id, where null means the bucket
+     * owner.
+     */
+    public Function<@Nullable String, Owner> owners() {
+        BucketAcls acls = acls();
+        return storedOwner ->
+                backend.credentials()
+                        .owner(
+                                storedOwner == null || !acls.ownership().aclsEnabled()
+                                        ? acls.owner()
+                                        : storedOwner);
+    }
+
+    /** Requires permission to read the source's tags and to set them on the copy. */
+    public void authorizeTagCopy(CopySource source, Map<String, String> tags) {
+        VersionName version = source.version();
+        RequiredPermission read =
+                RequiredPermission.onObject(
+                        version == null
+                                ? Action.GET_OBJECT_TAGGING
+                                : Action.GET_OBJECT_VERSION_TAGGING,
+                        source.key(),
+                        version == null ? null : version.text());
+        var _ = resolved(source.bucket(), EXPECTED_SOURCE_OWNER, List.of(read.withTags(tags)));
+        require(List.of(RequiredPermission.onObject(Action.PUT_OBJECT_TAGGING, key(), null)));
+    }
+
+    /**
+     * Requires the given permissions on the request's bucket.
+     *
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception AccessDenied, NoSuchBucket
+     */
+    public void require(List<RequiredPermission> additional) {
+        var _ = resolved(bucketName(), EXPECTED_OWNER, additional);
+    }
+
+    /**
+     * Requires that the sender's identity policies do not deny the request. Used when no bucket
+     * policy applies.
+     *
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception AccessDenied
+     */
+    public void requireNotDenied() {
+        String bucket = resource.bucket();
+        if (authorizer.denies(bucket == null ? "*" : bucket, permissions)) {
+            throw S3Error.ACCESS_DENIED.failure();
+        }
+    }
+
+    /**
+     * Replaces NoSuchKey or NoSuchVersion with AccessDenied if the sender may not list the bucket.
+     */
+    public S3Exception maskNotFound(S3Exception missing, String bucket, String key) {
+        boolean otherError =
+                missing.error() != S3Error.NO_SUCH_KEY
+                        && missing.error() != S3Error.NO_SUCH_VERSION;
+        BucketRow row = otherError ? null : backend.metadata().resolve(bucket).orElse(null);
+        return row == null || authorizer.allows(row, List.of(RequiredPermission.forListing(key)))
+                ? missing
+                : S3Error.ACCESS_DENIED.failure();
+    }
+
+    /** Returns the bucket's current row, bypassing the cache. */
+    public BucketRow bucketRow() {
+        String name = bucketName();
+        ObjectNames.checkBucket(name);
+        return allowed(
+                name, backend.metadata().bucket(name).orElse(null), EXPECTED_OWNER, permissions);
+    }
+
+    /**
+     * Returns the cached bucket row. If that row denies access, reads the current one, because
+     * another owner may have re-created the bucket.
+     */
+    private BucketRow resolved(
+            String name, String expectedOwner, List<RequiredPermission> required) {
+        ObjectNames.checkBucket(name);
+        BucketRow row = backend.metadata().resolve(name).orElse(null);
+        return row != null && isAllowed(row, expectedOwner, required)
+                ? row
+                : allowed(
+                        name,
+                        backend.metadata().bucket(name).orElse(null),
+                        expectedOwner,
+                        required);
+    }
+
+    private BucketRow allowed(
+            String name,
+            @Nullable BucketRow row,
+            String expectedOwner,
+            List<RequiredPermission> required) {
+        if (row == null) {
+            throw S3Error.NO_SUCH_BUCKET.failure().with("BucketName", name);
+        }
+        if (!isAllowed(row, expectedOwner, required)) {
+            throw required.stream().anyMatch(permission -> permission.action().readsHistory())
+                    ? S3Error.ACCESS_DENIED.failure(
+                            "Access Denied. An as-of read needs the S3 actions for current objects"
+                                + " and for versions, and cyx:GetObjectAsOf or cyx:ListBucketAsOf.")
+                    : S3Error.ACCESS_DENIED.failure();
+        }
+        return row;
+    }
+
+    private boolean isAllowed(
+            BucketRow row, String expectedOwner, List<RequiredPermission> required) {
+        String expected = headers().first(expectedOwner);
+        return (expected == null || expected.equals(row.owner()))
+                && authorizer.allows(row, required);
+    }
+
+    /** Returns the body as an upload. The caller must verify it with {@link Upload#finish}. */
+    public Upload upload() {
+        return Upload.of(body, headers(), signature);
+    }
+
+    /** Reads and verifies a small body. */
+    public byte[] document(int bytesMax) throws java.io.IOException {
+        return read(upload(), bytesMax);
+    }
+
+    /**
+     * Like {@link #document}, for a request whose checksum header describes the object rather than
+     * the body.
+     */
+    public byte[] documentIgnoringChecksum(int bytesMax) throws java.io.IOException {
+        return read(Upload.withoutChecksum(body, headers(), signature), bytesMax);
+    }
+
+    /** Reads a small body, and checks its digests and its XML elements. */
+    public byte[] read(Upload upload, int bytesMax) throws java.io.IOException {
+        byte[] document = upload.readAll(bytesMax);
+        upload.finish();
+        api.checkDocument(document);
+        return document;
+    }
+}

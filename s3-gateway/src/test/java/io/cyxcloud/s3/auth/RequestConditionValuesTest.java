@@ -1,0 +1,158 @@
+package io.cyxcloud.s3.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.s3.policy.core.Action;
+import io.cyxcloud.s3.policy.core.ConditionKey;
+import io.cyxcloud.s3.policy.core.Requester;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.Peer;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import java.util.Map;
+
+/** Tests that request values which an action ignores cannot satisfy a condition. */
+class RequestConditionValuesTest {
+    private static final Map<String, String> TAGGED = Map.of("x-amz-tagging", "team=x");
+
+    private static RequestConditionValues values(
+            Action action, String method, String target, Map<String, String> headers) {
+        RequiredPermission permission =
+                new RequiredPermission(action, action.onObject() ? "k" : null, null, true);
+        return values(permission, method, target, headers);
+    }
+
+    private static RequestConditionValues values(
+            RequiredPermission permission,
+            String method,
+            String target,
+            Map<String, String> headers) {
+        return new RequestConditionValues(
+                RequestHead.of(method, target, Headers.of(headers)),
+                Requester.ANONYMOUS,
+                new Peer("10.0.0.1", false),
+                0,
+                permission);
+    }
+
+    private static @Nullable String team(RequestConditionValues values) {
+        return values.find(ConditionKey.REQUEST_OBJECT_TAG, "team");
+    }
+
+    @Test
+    void headersApplyOnlyToActionsThatUseThem() {
+        assertThat(team(values(Action.PUT_OBJECT, "PUT", "/b/k", TAGGED))).isEqualTo("x");
+        assertThat(team(values(Action.GET_OBJECT, "GET", "/b/k", TAGGED))).isNull();
+        assertThat(team(values(Action.DELETE_OBJECT, "DELETE", "/b/k", TAGGED))).isNull();
+        RequestConditionValues read =
+                values(Action.GET_OBJECT, "GET", "/b/k", Map.of("x-amz-acl", "public-read"));
+        assertThat(read.find(ConditionKey.ACL, "")).isNull();
+    }
+
+    @Test
+    void listingParametersApplyOnlyToListings() {
+        Map<String, String> none = Map.of();
+        String target = "/b?prefix=public/&max-keys=5";
+        assertThat(values(Action.LIST_BUCKET, "GET", target, none).find(ConditionKey.PREFIX, ""))
+                .isEqualTo("public/");
+        assertThat(
+                        values(Action.DELETE_BUCKET, "DELETE", target, none)
+                                .find(ConditionKey.PREFIX, ""))
+                .isNull();
+        assertThat(
+                        values(Action.LIST_BUCKET_MULTIPART_UPLOADS, "GET", target, none)
+                                .find(ConditionKey.MAX_KEYS, ""))
+                .isNull();
+    }
+
+    @Test
+    void missingObjectCheckUsesKeyAsPrefix() {
+        assertThat(
+                        values(
+                                        RequiredPermission.forListing("public/a"),
+                                        "HEAD",
+                                        "/b/public/a",
+                                        Map.of())
+                                .find(ConditionKey.PREFIX, ""))
+                .isEqualTo("public/a");
+    }
+
+    @Test
+    void tagsInBodyOrCopySourceAreUnknown() {
+        ConditionKey tag = ConditionKey.REQUEST_OBJECT_TAG;
+        RequestConditionValues body =
+                values(Action.PUT_OBJECT_TAGGING, "PUT", "/b/k?tagging", TAGGED);
+        assertThat(body.isUnknown(tag)).isTrue();
+        assertThat(team(body)).isNull();
+        assertThat(
+                        values(Action.PUT_OBJECT_TAGGING, "PUT", "/b/k?tagging&uploadId=u", TAGGED)
+                                .isUnknown(tag))
+                .isTrue();
+        Map<String, String> copy = Map.of("x-amz-copy-source", "/a/k", "x-amz-tagging", "team=x");
+        assertThat(values(Action.PUT_OBJECT, "PUT", "/b/k", copy).isUnknown(tag)).isTrue();
+        RequiredPermission copied =
+                RequiredPermission.onObject(Action.PUT_OBJECT_TAGGING, "k", null);
+        assertThat(values(copied, "PUT", "/b/k", copy).isUnknown(tag)).isTrue();
+        assertThat(values(Action.GET_OBJECT, "PUT", "/b/k", copy).isUnknown(tag)).isFalse();
+    }
+
+    @Test
+    void existingTagsAreEvaluatedAfterLookup() {
+        ConditionKey tag = ConditionKey.EXISTING_OBJECT_TAG;
+        RequiredPermission read = RequiredPermission.onObject(Action.GET_OBJECT, "k", null);
+        assertThat(values(read, "GET", "/b/k", TAGGED).isEvaluatedElsewhere(tag)).isFalse();
+        assertThat(values(read, "GET", "/b/k", TAGGED).find(tag, "team")).isNull();
+        RequiredPermission later = read.deferredUntilLookup();
+        assertThat(values(later, "GET", "/b/k", TAGGED).isEvaluatedElsewhere(tag)).isTrue();
+        RequestConditionValues found =
+                values(later.withTags(Map.of("team", "y")), "GET", "/b/k", TAGGED);
+        assertThat(found.isEvaluatedElsewhere(tag)).isFalse();
+        assertThat(found.find(tag, "team")).isEqualTo("y");
+    }
+
+    @Test
+    void anotherParameterDoesNotHideTags() {
+        String creates = "/b/k?uploads&uploadId=u";
+        assertThat(team(values(Action.PUT_OBJECT, "POST", creates, TAGGED))).isEqualTo("x");
+    }
+
+    @Test
+    void partInheritsUploadProperties() {
+        RequestConditionValues part =
+                values(Action.PUT_OBJECT, "PUT", "/b/k?partNumber=1&uploadId=u", Map.of());
+        assertThat(part.isEvaluatedElsewhere(ConditionKey.SERVER_SIDE_ENCRYPTION)).isTrue();
+        assertThat(part.isEvaluatedElsewhere(ConditionKey.ACL)).isFalse();
+        assertThat(part.find(ConditionKey.ACL, "")).isEqualTo("bucket-owner-full-control");
+        assertThat(part.isUnknown(ConditionKey.REQUEST_OBJECT_TAG)).isFalse();
+    }
+
+    @Test
+    void encryptionKeysComeFromHeaders() {
+        RequestConditionValues put =
+                values(
+                        Action.PUT_OBJECT,
+                        "PUT",
+                        "/b/k",
+                        Map.of("x-amz-server-side-encryption-customer-algorithm", "AES256"));
+        assertThat(put.isEvaluatedElsewhere(ConditionKey.SERVER_SIDE_ENCRYPTION)).isFalse();
+        assertThat(put.find(ConditionKey.SERVER_SIDE_ENCRYPTION, "")).isNull();
+        assertThat(put.find(ConditionKey.SERVER_SIDE_ENCRYPTION_CUSTOMER, "")).isEqualTo("AES256");
+    }
+
+    @Test
+    void normalizesCopySource() {
+        for (String source : new String[] {"b/secret/x", "/b/secret/x", "b/%73ecret/x"}) {
+            assertThat(
+                            values(
+                                            Action.PUT_OBJECT,
+                                            "PUT",
+                                            "/c/k",
+                                            Map.of("x-amz-copy-source", source))
+                                    .find(ConditionKey.COPY_SOURCE, ""))
+                    .isEqualTo("b/secret/x");
+        }
+    }
+}

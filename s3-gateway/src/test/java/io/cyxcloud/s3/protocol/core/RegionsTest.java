@@ -1,0 +1,38 @@
+package io.cyxcloud.s3.protocol.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.events.value.StorageClass;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+
+class RegionsTest {
+    private static final Regions REGIONS =
+            new Regions("us-east-1", Map.of("eu-west-1", List.of("dc2", "dc1")));
+
+    @Test
+    void aBucketIsBoundToTheDatacentersOfItsRegion() {
+        assertThat(REGIONS.bind(StorageClass.COMPACT, "eu-west-1").label())
+                .isEqualTo("COMPACT@dc1+dc2");
+    }
+
+    @Test
+    void theEndpointsRegionHasAllDatacentersUnlessSomeAreNamed() {
+        for (String constraint : List.of("", "us-east-1")) {
+            assertThat(REGIONS.bind(StorageClass.GEO, constraint)).isEqualTo(StorageClass.GEO);
+        }
+        Regions named = new Regions("here", Map.of("here", List.of("dc1")));
+        assertThat(named.bind(StorageClass.GEO, "").datacenters()).containsExactly("dc1");
+    }
+
+    @Test
+    void rejectsWritesToUnconfiguredRegion() {
+        assertThatThrownBy(() -> REGIONS.bind(StorageClass.GEO, "eu-north-1"))
+                .isInstanceOf(S3Exception.class)
+                .hasMessageContaining("cluster.regions");
+    }
+}

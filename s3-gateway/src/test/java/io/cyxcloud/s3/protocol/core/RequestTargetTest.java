@@ -1,0 +1,33 @@
+package io.cyxcloud.s3.protocol.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class RequestTargetTest {
+    @Test
+    void aCustomerKeyInTheQueryIsHidden() {
+        String target = "/b/k?x-amz-server-side-encryption-customer-key=c2VjcmV0&a=b";
+        assertThat(RequestTarget.sanitize(target)).doesNotContain("c2VjcmV0").endsWith("&a=b");
+        assertThat(CustomerKey.redact(target)).doesNotContain("c2VjcmV0").endsWith("&a=b");
+    }
+
+    @Test
+    void redactsSignaturesAndTokens() {
+        assertThat(
+                        RequestTarget.sanitize(
+                                "/b/k?X-Amz-Date=1&X-Amz-Signature=abc&X-Amz-Security-Token=x%3D&partNumber=2"))
+                .isEqualTo(
+                        "/b/k?X-Amz-Date=1&X-Amz-Signature=...&X-Amz-Security-Token=...&partNumber=2");
+        assertThat(RequestTarget.sanitize("/b/k?AWSAccessKeyId=a&signature=abc"))
+                .isEqualTo("/b/k?AWSAccessKeyId=a&signature=...");
+    }
+
+    @Test
+    void truncatesLongTargets() {
+        assertThat(RequestTarget.sanitize("/b/" + "k".repeat(2_000)))
+                .hasSize(1_024)
+                .endsWith("k...[truncated]");
+        assertThat(RequestTarget.sanitize("/b/k?versions")).isEqualTo("/b/k?versions");
+    }
+}

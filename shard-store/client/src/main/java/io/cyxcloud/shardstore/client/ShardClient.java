@@ -1,0 +1,255 @@
+package io.cyxcloud.shardstore.client;
+
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.shardstore.protocol.Frame;
+import io.cyxcloud.shardstore.protocol.NetThreads;
+import io.cyxcloud.shardstore.protocol.NodeReport;
+import io.cyxcloud.shardstore.protocol.PeerCredentials;
+import io.cyxcloud.shardstore.protocol.ShardException;
+import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.shardstore.protocol.ShardLimits;
+import io.cyxcloud.shardstore.protocol.ShardPage;
+import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Client for storage nodes. Connections are opened on demand and multiplex all requests to a node.
+ * Thread-safe; only {@link #close} blocks.
+ *
+ * <p>Futures fail with {@link ShardException}. They complete on event loops, so callbacks must not
+ * block. Cancelling a future cancels any work that the node has not yet started. A request fails
+ * with REJECTED if the peer's certificate does not name the requested node, and immediately with
+ * UNAVAILABLE while the node is unreachable.
+ */
+public final class ShardClient implements AutoCloseable {
+    /** The protocol version that added delete, list, verify and health. */
+    private static final int ADMIN_VERSION_MIN = 2;
+
+    private final ShardClientConfig config;
+    private final TransportConfig transport;
+    private final PeerCredentials credentials;
+    private final NetThreads threads;
+    private final boolean ownsThreads;
+    private final ConcurrentHashMap<NodeId, NodeConnections> nodes = new ConcurrentHashMap<>();
+    private volatile boolean closed;
+
+    /**
+     * Creates a client with its own event loops. Throws IOException if the TLS files are unusable.
+     */
+    public ShardClient(ShardClientConfig config, TlsFiles tls) throws IOException {
+        this(
+                config,
+                tls,
+                new NetThreads(config.threads(), "shard-client"),
+                true,
+                TransportConfig.of(Transport.AUTO));
+    }
+
+    /** Creates a client on shared event loops, which it does not close. */
+    public ShardClient(ShardClientConfig config, TlsFiles tls, NetThreads threads)
+            throws IOException {
+        this(config, tls, threads, TransportConfig.of(Transport.AUTO));
+    }
+
+    /** Creates a client on shared event loops with the given transport settings. */
+    public ShardClient(
+            ShardClientConfig config, TlsFiles tls, NetThreads threads, TransportConfig transport)
+            throws IOException {
+        this(config, tls, threads, false, transport);
+    }
+
+    private ShardClient(
+            ShardClientConfig config,
+            TlsFiles tls,
+            NetThreads threads,
+            boolean ownsThreads,
+            TransportConfig transport)
+            throws IOException {
+        this.config = config;
+        this.transport = transport;
+        this.credentials = PeerCredentials.client(tls);
+        this.threads = threads;
+        this.ownsThreads = ownsThreads;
+    }
+
+    /**
+     * Stores a shard. The future completes when the node confirms that the shard is durable.
+     *
+     * @param payload the entire shard; the client takes one reference and releases it exactly once,
+     *     after the last read of the bytes and before the future completes
+     * @param blake3 hash of the payload; the node responds with CORRUPT on a mismatch
+     */
+    public CompletableFuture<Void> put(
+            NodeId node, NodeEndpoint endpoint, ShardId id, ByteBuf payload, Bytes blake3) {
+        if (payload.readableBytes() > ShardLimits.SHARD_SIZE_BYTES_MAX
+                || blake3.size() != ShardLimits.HASH_SIZE_BYTES) {
+            int length = payload.readableBytes();
+            payload.release();
+            return CompletableFuture.failedFuture(
+                    new ShardException(
+                            ShardFailure.REJECTED,
+                            "invalid shard or hash size: "
+                                    + length
+                                    + " and "
+                                    + blake3.size()
+                                    + " bytes"));
+        }
+        return submit(node, endpoint, new PutRequest(id, payload, blake3));
+    }
+
+    /**
+     * Reads a range and verifies it against the shard's stored block checksums. The caller releases
+     * the buffer. Fails with REJECTED if the range is outside the shard.
+     */
+    public CompletableFuture<ByteBuf> get(
+            NodeId node, NodeEndpoint endpoint, ShardId id, int offset, int lengthBytes) {
+        if (offset < 0
+                || lengthBytes < 0
+                || (long) offset + lengthBytes > ShardLimits.SHARD_SIZE_BYTES_MAX) {
+            return CompletableFuture.failedFuture(
+                    new ShardException(
+                            ShardFailure.REJECTED, "invalid range " + offset + "+" + lengthBytes));
+        }
+        return submit(node, endpoint, new GetRequest(id, offset, lengthBytes));
+    }
+
+    /**
+     * Returns a shard's size and hash. Fails with NOT_FOUND if the node does not hold the shard.
+     */
+    public CompletableFuture<ShardStat> stat(NodeId node, NodeEndpoint endpoint, ShardId id) {
+        return submit(
+                node,
+                endpoint,
+                new UnaryRequest<>(
+                        Frame.Hello.VERSION_FIRST,
+                        request -> new Frame.Stat(request, id),
+                        Frame.StatOk.class,
+                        Frame.StatOk::stat));
+    }
+
+    /** Checks that the node responds. */
+    public CompletableFuture<Void> ping(NodeId node, NodeEndpoint endpoint) {
+        return submit(
+                node,
+                endpoint,
+                new UnaryRequest<>(
+                        Frame.Hello.VERSION_FIRST,
+                        Frame.Ping::new,
+                        Frame.Pong.class,
+                        ShardClient::toVoid));
+    }
+
+    /**
+     * Deletes a shard. Completes when the deletion is durable or the shard does not exist. Fails
+     * with REJECTED unless this process has the placement, repair or operator role.
+     */
+    public CompletableFuture<Void> delete(NodeId node, NodeEndpoint endpoint, ShardId id) {
+        return submit(
+                node,
+                endpoint,
+                new UnaryRequest<>(
+                        ADMIN_VERSION_MIN,
+                        request -> new Frame.Delete(request, id),
+                        Frame.DeleteOk.class,
+                        ShardClient::toVoid));
+    }
+
+    /**
+     * Lists one page of the node's shards in a range. Continue with {@link ShardRange#resumeAfter}
+     * while more pages remain. Concurrent puts and deletes may or may not be reflected.
+     *
+     * @param countMax 1 to {@link ShardLimits#PAGE_SHARDS_MAX}
+     */
+    public CompletableFuture<ShardPage> list(
+            NodeId node, NodeEndpoint endpoint, ShardRange range, int countMax) {
+        return submit(
+                node,
+                endpoint,
+                new UnaryRequest<>(
+                        ADMIN_VERSION_MIN,
+                        request -> new Frame.ListShards(request, range, countMax),
+                        Frame.ListPage.class,
+                        Frame.ListPage::page));
+    }
+
+    /**
+     * Makes the node read a shard from disk and verify its checksums and hash. Fails with CORRUPT
+     * on a mismatch and NOT_FOUND if the shard is absent.
+     */
+    public CompletableFuture<ShardStat> verify(NodeId node, NodeEndpoint endpoint, ShardId id) {
+        return submit(
+                node,
+                endpoint,
+                new UnaryRequest<>(
+                        ADMIN_VERSION_MIN,
+                        request -> new Frame.Verify(request, id),
+                        Frame.StatOk.class,
+                        Frame.StatOk::stat));
+    }
+
+    /** Returns the node's own health report. */
+    public CompletableFuture<NodeReport> health(NodeId node, NodeEndpoint endpoint) {
+        return submit(
+                node,
+                endpoint,
+                new UnaryRequest<>(
+                        ADMIN_VERSION_MIN,
+                        Frame.Health::new,
+                        Frame.HealthOk.class,
+                        Frame.HealthOk::health));
+    }
+
+    @SuppressWarnings("NullAway") // A future of Void completes with null.
+    private static Void toVoid(Frame response) {
+        return null;
+    }
+
+    private <T> CompletableFuture<T> submit(
+            NodeId node, NodeEndpoint endpoint, Request<T> request) {
+        NodeConnections connections = nodes.get(node);
+        if (connections == null || !connections.endpoint().equals(endpoint)) {
+            if (closed || (connections == null && nodes.size() >= config.nodesMax())) {
+                request.complete(
+                        new ShardException(
+                                closed ? ShardFailure.UNAVAILABLE : ShardFailure.BUSY,
+                                closed ? "client is closed" : "too many nodes"));
+                return request.future;
+            }
+            connections = nodes.compute(node, (_, old) -> connectionsFor(node, endpoint, old));
+        }
+        connections.next().submit(request);
+        return request.future;
+    }
+
+    private NodeConnections connectionsFor(
+            NodeId node, NodeEndpoint endpoint, @Nullable NodeConnections old) {
+        if (old != null && old.endpoint().equals(endpoint)) {
+            return old;
+        }
+        if (old != null) {
+            old.close(); // The node's endpoint has changed.
+        }
+        return NodeConnections.to(node, endpoint, config, transport, credentials, threads);
+    }
+
+    /** Fails in-flight requests with UNAVAILABLE and closes every connection. */
+    @Override
+    public void close() {
+        closed = true;
+        nodes.values().forEach(NodeConnections::close);
+        if (ownsThreads) {
+            threads.close();
+        }
+    }
+}

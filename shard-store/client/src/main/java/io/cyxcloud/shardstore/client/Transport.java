@@ -1,0 +1,11 @@
+package io.cyxcloud.shardstore.client;
+
+/** The transport that a client uses to reach nodes. */
+public enum Transport {
+    /** TCP within a datacenter and QUIC between datacenters. */
+    AUTO,
+    /** Always TLS over TCP. */
+    TCP,
+    /** QUIC unless UDP is blocked, otherwise TCP. */
+    QUIC
+}

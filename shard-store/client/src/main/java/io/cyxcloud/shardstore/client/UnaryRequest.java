@@ -1,0 +1,70 @@
+package io.cyxcloud.shardstore.client;
+
+import io.cyxcloud.shardstore.protocol.Frame;
+import io.cyxcloud.shardstore.protocol.FrameLane;
+import io.cyxcloud.shardstore.protocol.ShardException;
+import io.cyxcloud.shardstore.protocol.ShardFailure;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Function;
+import java.util.function.LongFunction;
+
+/** A request without a payload: one request frame and one response frame. */
+final class UnaryRequest<A, T> extends Request<T> {
+    private final int versionMin;
+    private final LongFunction<Frame.RequestStart> requestFrame;
+    private final Class<A> responseType;
+    private final Function<? super A, T> result;
+    private @Nullable A response;
+
+    /**
+     * Creates the request.
+     *
+     * @param requestFrame builds the request frame for a request id
+     * @param responseType the only valid response frame type
+     * @param result maps the response to the future's value
+     */
+    UnaryRequest(
+            int versionMin,
+            LongFunction<Frame.RequestStart> requestFrame,
+            Class<A> responseType,
+            Function<? super A, T> result) {
+        super(0);
+        this.versionMin = versionMin;
+        this.requestFrame = requestFrame;
+        this.responseType = responseType;
+        this.result = result;
+    }
+
+    @Override
+    int versionMin() {
+        return versionMin;
+    }
+
+    @Override
+    void begin(FrameLane on) {
+        on.send(requestFrame.apply(id));
+    }
+
+    @Override
+    boolean accept(Frame frame) {
+        if (!responseType.isInstance(frame)) {
+            throw unexpected(frame);
+        }
+        response = responseType.cast(frame);
+        return true;
+    }
+
+    @Override
+    void complete(@Nullable ShardException failure) {
+        if (failure == null && response != null) {
+            future.complete(result.apply(response));
+        } else {
+            future.completeExceptionally(
+                    failure != null
+                            ? failure
+                            : new ShardException(ShardFailure.PROTOCOL, "no response"));
+        }
+    }
+}

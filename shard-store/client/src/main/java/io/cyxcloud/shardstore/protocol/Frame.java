@@ -1,0 +1,145 @@
+package io.cyxcloud.shardstore.protocol;
+
+import io.cyxcloud.events.trace.TraceContext;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.ShardId;
+import io.netty.buffer.ByteBuf;
+
+/**
+ * One message of the shard protocol. {@link FrameFormat} defines the wire layout. The client
+ * chooses request ids, which are positive and strictly increasing within a connection. Id 0 refers
+ * to the connection itself.
+ */
+public sealed interface Frame {
+    long requestId();
+
+    /** The first frame of a request. */
+    sealed interface RequestStart extends Frame {}
+
+    /**
+     * The first frame in each direction, with the sender's versions and limits.
+     *
+     * @param version newest supported version
+     * @param versionMin oldest supported version; 0 from a version 1 sender
+     * @param bodyBytesMax largest accepted frame body
+     * @param requestsMax maximum concurrent requests on this connection
+     * @param bytesMax maximum payload bytes in flight on this connection
+     */
+    record Hello(int version, int versionMin, int bodyBytesMax, int requestsMax, int bytesMax)
+            implements Frame {
+        /** Version 1 supports put, get, stat and ping. */
+        public static final int VERSION_FIRST = 1;
+
+        /** Version 2 added delete, list, verify and health. Version 3 added tracing. */
+        public static final int VERSION_CURRENT = 3;
+
+        /** Returns the HELLO of this build. */
+        public static Hello of(int requestsMax, int bytesMax) {
+            return of(VERSION_CURRENT, requestsMax, bytesMax);
+        }
+
+        /** Returns the HELLO of a build whose newest version is {@code version}. */
+        public static Hello of(int version, int requestsMax, int bytesMax) {
+            return new Hello(
+                    version, VERSION_FIRST, FrameFormat.BODY_SIZE_BYTES_MAX, requestsMax, bytesMax);
+        }
+
+        /**
+         * Returns the newest version that both sides support. Throws {@link ShardException}
+         * (PROTOCOL) if there is none.
+         */
+        public int negotiate(Hello other) {
+            int agreed = Math.min(version, other.version);
+            if (agreed < Math.max(versionMin, other.versionMin) || agreed < VERSION_FIRST) {
+                throw new ShardException(
+                        ShardFailure.PROTOCOL,
+                        "no common version: local %d to %d, peer %d to %d"
+                                .formatted(versionMin, version, other.versionMin, other.version));
+            }
+            return agreed;
+        }
+
+        @Override
+        public long requestId() {
+            return 0;
+        }
+    }
+
+    /** Starts a put. The shard follows as {@code lengthBytes} bytes of DATA. */
+    record PutBegin(long requestId, ShardId id, int lengthBytes, Bytes blake3)
+            implements RequestStart {}
+
+    /**
+     * Payload bytes: a complete DATA frame when outbound, and any fragment of one when inbound.
+     * Fragments of a request arrive in order, with arbitrary boundaries. Owns one reference of the
+     * buffer.
+     */
+    record Data(long requestId, ByteBuf bytes) implements Frame {}
+
+    /** Confirms that the shard is durable. */
+    record PutOk(long requestId) implements Frame {}
+
+    /** Requests the blocks that cover a range. */
+    record Get(long requestId, ShardId id, int offset, int lengthBytes) implements RequestStart {}
+
+    /** Starts a get response. Complete blocks follow as {@code lengthBytes} bytes of DATA. */
+    record GetBegin(long requestId, int lengthBytes, int firstBlock, BlockCrcs crcs)
+            implements Frame {}
+
+    record Stat(long requestId, ShardId id) implements RequestStart {}
+
+    record StatOk(long requestId, ShardStat stat) implements Frame {}
+
+    record Ping(long requestId) implements RequestStart {}
+
+    record Pong(long requestId) implements Frame {}
+
+    /** Deletes a shard. Since version 2. */
+    record Delete(long requestId, ShardId id) implements RequestStart {}
+
+    /** Confirms that the shard is durably deleted or did not exist. */
+    record DeleteOk(long requestId) implements Frame {}
+
+    /** Requests one page of a range of the inventory. Since version 2. */
+    record ListShards(long requestId, ShardRange range, int countMax) implements RequestStart {
+        public ListShards {
+            if (countMax < 1 || countMax > ShardLimits.PAGE_SHARDS_MAX) {
+                throw new IllegalArgumentException("invalid page size " + countMax);
+            }
+        }
+    }
+
+    record ListPage(long requestId, ShardPage page) implements Frame {}
+
+    /**
+     * Requests verification of a shard on disk. The response is the same as for STAT. Since version
+     * 2.
+     */
+    record Verify(long requestId, ShardId id) implements RequestStart {}
+
+    /** Requests the node's health. Since version 2. */
+    record Health(long requestId) implements RequestStart {}
+
+    record HealthOk(long requestId, NodeReport health) implements Frame {}
+
+    /** Carries the trace context of the following request with the same id. Since version 3. */
+    record Trace(long requestId, TraceContext context) implements Frame {}
+
+    /**
+     * Ends a request with an error, or the connection if the request id is 0.
+     *
+     * @param retryAfterMs suggested delay in milliseconds, or 0 if unknown
+     */
+    record Failed(long requestId, ShardFailure failure, int retryAfterMs, String message)
+            implements Frame {}
+
+    /** Cancels a request. The client sends no more DATA and discards the response. */
+    record Cancel(long requestId) implements Frame {}
+
+    /**
+     * Produced by the decoder for invalid input. Never sent.
+     *
+     * @param requestId the affected request, or 0 if the connection must close
+     */
+    record Malformed(long requestId, String reason) implements Frame {}
+}

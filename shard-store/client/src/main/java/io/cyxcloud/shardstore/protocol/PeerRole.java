@@ -1,0 +1,61 @@
+package io.cyxcloud.shardstore.protocol;
+
+import java.util.Locale;
+
+/** The role in a process's certificate, which determines its permissions on storage nodes. */
+public enum PeerRole {
+    NODE,
+    GATEWAY,
+    PLACEMENT,
+    REPAIR,
+    OPERATOR,
+    /** Forwards connections and has no shard permissions. */
+    RELAY;
+
+    /** Returns whether the role may store shards. */
+    public boolean mayPut() {
+        return switch (this) {
+            case NODE, GATEWAY, REPAIR -> true;
+            case PLACEMENT, OPERATOR, RELAY -> false;
+        };
+    }
+
+    /** Returns whether the role may read and stat shards. */
+    public boolean mayGet() {
+        return switch (this) {
+            case NODE, GATEWAY, REPAIR, OPERATOR -> true;
+            case PLACEMENT, RELAY -> false;
+        };
+    }
+
+    /** Returns whether the role may delete shards. */
+    public boolean mayDelete() {
+        return switch (this) {
+            case PLACEMENT, REPAIR, OPERATOR -> true;
+            case NODE, GATEWAY, RELAY -> false;
+        };
+    }
+
+    /** Returns whether the role may list and verify shards. */
+    public boolean mayInspect() {
+        return switch (this) {
+            case NODE, PLACEMENT, REPAIR, OPERATOR -> true;
+            case GATEWAY, RELAY -> false;
+        };
+    }
+
+    /** Returns the lower-case name used in {@code cyx://ROLE/NAME}. */
+    public String text() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Parses a lower-case role name. Throws IllegalArgumentException if it is unknown. */
+    public static PeerRole parse(String text) {
+        for (PeerRole role : values()) {
+            if (role.text().equals(text)) {
+                return role;
+            }
+        }
+        throw new IllegalArgumentException("'" + text + "' is not a role");
+    }
+}

@@ -1,0 +1,279 @@
+package io.cyxcloud.shardstore.engine;
+
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.shardstore.engine.index.RocksIndex;
+import io.cyxcloud.shardstore.engine.index.ShardIndex;
+import io.cyxcloud.shardstore.engine.log.DirectoryLock;
+import io.cyxcloud.shardstore.engine.log.DiskSegmentFiles;
+import io.cyxcloud.shardstore.engine.log.IndexEntry;
+import io.cyxcloud.shardstore.engine.log.LogPoint;
+import io.cyxcloud.shardstore.engine.log.RecordCodec;
+import io.cyxcloud.shardstore.engine.log.RecordHeader;
+import io.cyxcloud.shardstore.engine.log.RecordReader;
+import io.cyxcloud.shardstore.engine.log.SegmentFiles;
+import io.cyxcloud.shardstore.engine.log.SegmentScan;
+import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
+import io.cyxcloud.shardstore.protocol.ShardException;
+import io.netty.buffer.ByteBuf;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Inspects the data directory of a stopped node without modifying it. Rebuilds the index state in
+ * memory from the segments and compares it with the stored index. Not thread-safe.
+ *
+ * <p>Uses about 200 bytes of memory per record in the segments.
+ */
+public final class OfflineDiskInspector implements AutoCloseable {
+    /**
+     * Statistics of one disk.
+     *
+     * @param usedBytes size of all segments
+     * @param liveBytes size of the live records according to the index
+     * @param payloadBytes total payload size of all shards
+     */
+    public record Stats(
+            int segmentCount,
+            long usedBytes,
+            long liveBytes,
+            long shardCount,
+            long payloadBytes,
+            String logEnd) {}
+
+    /** A shard's record metadata and the result of verifying its data. */
+    public record Dump(String place, int sizeBytes, String blake3, String verdict) {}
+
+    private record LatestRecord(LogPoint at, Optional<IndexEntry> entry) {}
+
+    private final DirectoryLock lock;
+    private final SegmentFiles files;
+    private final RocksIndex index;
+
+    /**
+     * Locks and opens a data directory.
+     *
+     * @throws StorageDirectoryException if it is not a data directory, is in use, or has an
+     *     unreadable index
+     */
+    public OfflineDiskInspector(Path directory) {
+        if (!Files.isDirectory(directory.resolve("segments"))) {
+            throw new StorageDirectoryException("directory " + directory + " holds no segments");
+        }
+        this.lock = DirectoryLock.acquire(directory);
+        try {
+            this.files = new DiskSegmentFiles(directory.resolve("segments"), false);
+            this.index = RocksIndex.openReadOnly(directory.resolve("index"));
+        } catch (IOException | ShardIndex.IndexException e) {
+            lock.close();
+            throw new StorageDirectoryException(
+                    "directory " + directory + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    public Stats stats() throws IOException {
+        NavigableMap<Long, Long> sizes = files.sizes();
+        long[] shards = {0, 0};
+        index.forEach((shard, entry) -> {
+            shards[0]++;
+            shards[1] += entry.sizeBytes();
+        });
+        return new Stats(
+                sizes.size(),
+                sizes.values().stream().mapToLong(size -> size).sum(),
+                index.liveBytes().values().stream().mapToLong(live -> live).sum(),
+                shards[0],
+                shards[1],
+                index.checkpoint().orElse(LogPoint.START).toString());
+    }
+
+    /** Describes a shard, or returns empty if it is not in the index. */
+    public Optional<Dump> dump(ShardId shard) {
+        return index.find(shard)
+                .map(entry ->
+                        new Dump(
+                                entry.position().toString(),
+                                entry.sizeBytes(),
+                                entry.blake3().toString(),
+                                findCorruption(shard, entry).orElse("intact")));
+    }
+
+    /** Returns the verified payload. Throws {@link ShardException} if it is corrupt. */
+    public ByteBuffer payload(ShardId shard) {
+        IndexEntry entry = index.find(shard).orElseThrow();
+        ByteBuf blocks = RecordReader.read(files, shard, entry, 0, entry.sizeBytes()).blocks();
+        try {
+            ByteBuffer copy = ByteBuffer.allocate(blocks.readableBytes());
+            blocks.readBytes(copy);
+            return copy.flip();
+        } finally {
+            blocks.release();
+        }
+    }
+
+    /**
+     * Compares the index with the segments in both directions and verifies every shard. Records
+     * after the index's checkpoint are skipped, because the next start replays them.
+     *
+     * @param errors receives one line per inconsistency
+     * @param warnings receives one line per harmless anomaly
+     * @return the number of inconsistencies
+     */
+    public long check(Consumer<String> errors, Consumer<String> warnings) throws IOException {
+        long[] count = {0};
+        Consumer<String> counted =
+                line -> {
+                    count[0]++;
+                    errors.accept(line);
+                };
+        Set<ShardId> pending = new HashSet<>();
+        Map<ShardId, LatestRecord> folded = fold(pending, counted, warnings);
+        if (!pending.isEmpty()) {
+            warnings.accept(pending.size() + " shards changed after the index's checkpoint");
+        }
+        Map<Long, Long> live = new HashMap<>();
+        index.forEach((shard, entry) -> {
+            live.merge(entry.position().segment(), entry.recordBytes(), Long::sum);
+            if (!pending.contains(shard)) {
+                checkEntry(shard, entry, folded, counted);
+            }
+        });
+        for (ShardId shard : pending) {
+            folded.put(shard, new LatestRecord(LogPoint.START, Optional.empty()));
+        }
+        for (var place : folded.entrySet()) {
+            ShardId shard = place.getKey();
+            if (place.getValue().entry.isPresent()) {
+                if (index.find(shard).isEmpty()) {
+                    counted.accept(
+                            shard + ": stored at " + place.getValue().at + " but not in the index");
+                }
+            } else {
+                index.tombstone(shard)
+                        .ifPresent(at ->
+                                live.merge(at.segment(), RecordCodec.recordBytes(0), Long::sum));
+            }
+        }
+        checkLiveBytes(live, counted);
+        return count[0];
+    }
+
+    /** Returns the latest record of each shard according to the segments. */
+    private Map<ShardId, LatestRecord> fold(
+            Set<ShardId> pending, Consumer<String> errors, Consumer<String> warnings)
+            throws IOException {
+        Map<ShardId, LatestRecord> folded = new HashMap<>();
+        SegmentScan scan = new SegmentScan(files);
+        LogPoint checkpoint = index.checkpoint().orElse(LogPoint.START);
+        for (var segment : files.sizes().entrySet()) {
+            if (index.obsoleteSegments().contains(segment.getKey())) {
+                warnings.accept("segment " + segment.getKey() + " is about to be removed");
+                continue;
+            }
+            List<LogPoint> ends = new ArrayList<>();
+            LogPoint end =
+                    scan.scan(
+                            new LogPoint(segment.getKey(), 0),
+                            segment.getValue(),
+                            (header, at) -> {
+                                if (!ends.isEmpty() && !ends.getLast().equals(at)) {
+                                    warnings.accept(
+                                            "no records from " + ends.getLast() + " to " + at);
+                                }
+                                ends.add(at.plus(header.recordBytes()));
+                                if (at.compareTo(checkpoint) < 0) {
+                                    folded.put(header.shard(), latestRecord(header, at));
+                                } else {
+                                    pending.add(header.shard());
+                                }
+                            });
+            if (end.offset() < segment.getValue()) {
+                warnings.accept("no records from " + end + " to the segment's end");
+            }
+        }
+        if (checkpoint.offset() > files.sizes().getOrDefault(checkpoint.segment(), 0L)) {
+            errors.accept(
+                    "the index checkpoint " + checkpoint + " is beyond the end of the segments");
+        }
+        return folded;
+    }
+
+    private static LatestRecord latestRecord(RecordHeader header, LogPoint at) {
+        return switch (header.kind()) {
+            case SHARD -> new LatestRecord(at, Optional.of(IndexEntry.of(header, at)));
+            case TOMBSTONE -> new LatestRecord(at, Optional.empty());
+        };
+    }
+
+    private void checkEntry(
+            ShardId shard,
+            IndexEntry entry,
+            Map<ShardId, LatestRecord> folded,
+            Consumer<String> errors) {
+        LatestRecord place = folded.get(shard);
+        if (place == null) {
+            errors.accept(shard + ": indexed at " + entry.position() + " but not in any segment");
+        } else if (!place.entry.equals(Optional.of(entry))) {
+            errors.accept(
+                    shard
+                            + ": indexed at "
+                            + entry.position()
+                            + " but "
+                            + (place.entry.isPresent() ? "stored at " : "deleted at ")
+                            + place.at);
+        } else {
+            findCorruption(shard, entry).ifPresent(bad -> errors.accept(shard + ": " + bad));
+        }
+    }
+
+    private void checkLiveBytes(Map<Long, Long> live, Consumer<String> errors) throws IOException {
+        Map<Long, Long> indexed = index.liveBytes();
+        for (long segment : new TreeMap<>(files.sizes()).keySet()) {
+            long actual = live.getOrDefault(segment, 0L);
+            long recorded = indexed.getOrDefault(segment, 0L);
+            if (actual != recorded) {
+                errors.accept(
+                        "segment "
+                                + segment
+                                + ": "
+                                + recorded
+                                + " live bytes recorded, actual "
+                                + actual);
+            }
+        }
+    }
+
+    private Optional<String> findCorruption(ShardId shard, IndexEntry entry) {
+        try {
+            RecordReader.read(files, shard, entry, 0, entry.sizeBytes()).blocks().release();
+            return Optional.empty();
+        } catch (ShardException e) {
+            return Optional.of(e.failure() + ", " + e.reason());
+        }
+    }
+
+    @Override
+    public void close() {
+        index.close();
+        try {
+            files.close();
+        } catch (IOException e) {
+            throw new StorageDirectoryException(
+                    "failed to close the segment files: " + e.getMessage(), e);
+        } finally {
+            lock.close();
+        }
+    }
+}

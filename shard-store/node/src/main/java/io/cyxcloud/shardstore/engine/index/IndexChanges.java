@@ -1,0 +1,36 @@
+package io.cyxcloud.shardstore.engine.index;
+
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.shardstore.engine.log.IndexEntry;
+import io.cyxcloud.shardstore.engine.log.LogPoint;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** One atomic batch of index updates. Built by a single thread and then applied. */
+public final class IndexChanges {
+    /** An empty value deletes the entry. */
+    public final Map<ShardId, Optional<IndexEntry>> shards = new HashMap<>();
+
+    /** An empty value deletes the entry. */
+    public final Map<ShardId, Optional<LogPoint>> tombstones = new HashMap<>();
+
+    public final Set<ShardIndex.DeadRecord> deadAdded = new HashSet<>();
+    public final Set<ShardIndex.DeadRecord> deadRemoved = new HashSet<>();
+
+    /** New live byte counts by segment. An empty value deletes the segment's row. */
+    public final Map<Long, Optional<Long>> liveBytes = new HashMap<>();
+
+    /**
+     * True marks a segment's file as deletable. False clears the mark after the file is deleted.
+     */
+    public final Map<Long, Boolean> obsolete = new HashMap<>();
+
+    /** The position from which recovery must replay the log, or null to leave it unchanged. */
+    @Nullable public LogPoint checkpoint;
+}

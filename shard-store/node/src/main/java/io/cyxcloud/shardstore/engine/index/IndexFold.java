@@ -1,0 +1,174 @@
+package io.cyxcloud.shardstore.engine.index;
+
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.shardstore.engine.log.IndexEntry;
+import io.cyxcloud.shardstore.engine.log.LogPoint;
+import io.cyxcloud.shardstore.engine.log.RecordCodec;
+import io.cyxcloud.shardstore.engine.log.RecordHeader;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Folds records in log order into index updates: each shard's live record, the dead records still
+ * on disk, and the live bytes per segment. Used for both new writes and recovery. Not thread-safe;
+ * each instance produces one {@link ShardIndex#apply}.
+ *
+ * <p>A tombstone stays live while any segment holds an older record of its shard. Otherwise
+ * rebuilding the index from the segments would resurrect the shard.
+ */
+public final class IndexFold {
+    private static final long TOMBSTONE_BYTES = RecordCodec.recordBytes(0);
+
+    private final ShardIndex index;
+    private final SegmentUsage usage;
+    private final IndexChanges changes = new IndexChanges();
+    private final Map<ShardId, Set<Long>> newDeadSegments = new HashMap<>();
+    private int count;
+
+    public IndexFold(ShardIndex index, SegmentUsage usage) {
+        this.index = index;
+        this.usage = usage;
+    }
+
+    /** Returns the number of records folded so far. */
+    int count() {
+        return count;
+    }
+
+    public Optional<IndexEntry> find(ShardId shard) {
+        Optional<IndexEntry> staged = changes.shards.get(shard);
+        return staged != null ? staged : index.find(shard);
+    }
+
+    public Optional<LogPoint> tombstone(ShardId shard) {
+        Optional<LogPoint> staged = changes.tombstones.get(shard);
+        return staged != null ? staged : index.tombstone(shard);
+    }
+
+    /** Returns whether an existing segment holds a dead record of the shard. */
+    boolean hasDead(ShardId shard) {
+        Set<Long> segments = new HashSet<>(index.segmentsWithDeadRecords(shard));
+        segments.addAll(newDeadSegments.getOrDefault(shard, Set.of()));
+        return segments.stream()
+                .anyMatch(segment ->
+                        exists(segment)
+                                && !changes.deadRemoved.contains(
+                                        new ShardIndex.DeadRecord(shard, segment)));
+    }
+
+    public void add(RecordHeader header, LogPoint at) {
+        count++;
+        switch (header.kind()) {
+            case SHARD -> shard(header, at);
+            case TOMBSTONE -> tombstone(header.shard(), at);
+        }
+    }
+
+    private void shard(RecordHeader header, LogPoint at) {
+        ShardId shard = header.shard();
+        Optional<IndexEntry> before = find(shard);
+        if (before.isPresent() && before.get().position().equals(at)) {
+            return;
+        }
+        before.ifPresent(entry -> markDead(shard, entry));
+        // A later record also supersedes a tombstone.
+        tombstone(shard).ifPresent(deleted -> dropTombstone(shard, deleted));
+        changes.shards.put(shard, Optional.of(IndexEntry.of(header, at)));
+        addLiveBytes(at.segment(), header.recordBytes());
+    }
+
+    private void tombstone(ShardId shard, LogPoint at) {
+        Optional<LogPoint> before = tombstone(shard);
+        if (before.isPresent() && before.get().equals(at)) {
+            return;
+        }
+        find(shard).ifPresent(entry -> markDead(shard, entry));
+        before.ifPresent(deleted -> dropTombstone(shard, deleted));
+        changes.shards.put(shard, Optional.empty());
+        changes.tombstones.put(shard, Optional.of(at));
+        addLiveBytes(at.segment(), TOMBSTONE_BYTES);
+    }
+
+    private void markDead(ShardId shard, IndexEntry entry) {
+        ShardIndex.DeadRecord dead = new ShardIndex.DeadRecord(shard, entry.position().segment());
+        changes.deadRemoved.remove(dead);
+        changes.deadAdded.add(dead);
+        newDeadSegments.computeIfAbsent(shard, key -> new HashSet<>()).add(dead.segment());
+        addLiveBytes(entry.position().segment(), -entry.recordBytes());
+    }
+
+    private void dropTombstone(ShardId shard, LogPoint deleted) {
+        changes.tombstones.put(shard, Optional.empty());
+        addLiveBytes(deleted.segment(), -TOMBSTONE_BYTES);
+    }
+
+    /**
+     * Marks a segment as obsolete and drops the tombstones that are no longer needed without it.
+     *
+     * @param shards the shards that have records in the segment
+     * @param deleted the shards that have tombstones in the segment
+     * @param published tombstones at or after this position are unpublished and always kept
+     * @return false if the segment still has live records; the caller must then discard this fold
+     */
+    public boolean markObsolete(
+            long segment, Set<ShardId> shards, Set<ShardId> deleted, LogPoint published) {
+        changes.obsolete.put(segment, true);
+        for (ShardId shard : shards) {
+            ShardIndex.DeadRecord dead = new ShardIndex.DeadRecord(shard, segment);
+            changes.deadAdded.remove(dead);
+            changes.deadRemoved.add(dead);
+        }
+        Set<ShardId> candidates = new HashSet<>(shards);
+        candidates.addAll(deleted);
+        for (ShardId shard : candidates) {
+            Optional<LogPoint> at = tombstone(shard);
+            if (at.isPresent() && !isTombstoneNeeded(shard, at.get(), published)) {
+                dropTombstone(shard, at.get());
+            }
+        }
+        boolean empty = live(segment) == 0;
+        changes.liveBytes.put(segment, Optional.empty());
+        return empty;
+    }
+
+    /** Returns whether a tombstone is still needed after {@code segment} is deleted. */
+    public boolean isTombstoneNeededWithout(
+            long segment, ShardId shard, LogPoint tombstone, LogPoint published) {
+        changes.obsolete.put(segment, true);
+        return isTombstoneNeeded(shard, tombstone, published);
+    }
+
+    /** Returns whether a tombstone is unpublished or still shadows a dead record. */
+    boolean isTombstoneNeeded(ShardId shard, LogPoint tombstone, LogPoint published) {
+        return tombstone.compareTo(published) >= 0 || hasDead(shard);
+    }
+
+    /** Applies the changes to the index. The fold must not be reused. */
+    public void apply(LogPoint checkpoint) {
+        changes.checkpoint = checkpoint;
+        index.apply(changes);
+        changes.liveBytes.forEach(
+                (segment, live) -> live.ifPresent(l -> usage.setLiveBytes(segment, l)));
+        changes.obsolete.keySet().forEach(usage::remove);
+    }
+
+    private boolean exists(long segment) {
+        return usage.exists(segment) && !changes.obsolete.containsKey(segment);
+    }
+
+    private long live(long segment) {
+        Optional<Long> staged = changes.liveBytes.get(segment);
+        return staged != null ? staged.orElse(0L) : usage.liveBytes(segment);
+    }
+
+    private void addLiveBytes(long segment, long bytes) {
+        // A segment whose file is lost has no space to reclaim.
+        if (usage.exists(segment)) {
+            changes.liveBytes.put(segment, Optional.of(live(segment) + bytes));
+        }
+    }
+}

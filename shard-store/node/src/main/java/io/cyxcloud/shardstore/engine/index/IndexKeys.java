@@ -1,0 +1,115 @@
+package io.cyxcloud.shardstore.engine.index;
+
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.shardstore.engine.log.LogPoint;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.UUID;
+
+/**
+ * Encodes the keys and small values of the index. Pure. The first byte is the key type:
+ *
+ * <pre>
+ *   s SHARD           position, size and hash of a shard
+ *   t SHARD           position of the shard's tombstone
+ *   d SHARD SEGMENT   the segment holds a dead record of the shard
+ *   l SEGMENT         live bytes in the segment
+ *   f SEGMENT         the segment is obsolete and its file may be deleted
+ *   m c, m p, m u     log positions: checkpoint, published, scrubbed
+ *   m v               index format version
+ * </pre>
+ */
+final class IndexKeys {
+    static final byte[] SHARDS = {'s'};
+    static final byte[] LIVE = {'l'};
+    static final byte[] OBSOLETE = {'f'};
+    static final byte[] FORMAT = {'m', 'v'};
+    static final byte[] CHECKPOINT = {'m', 'c'};
+    static final byte[] PUBLISHED = {'m', 'p'};
+    static final byte[] SCRUBBED = {'m', 'u'};
+
+    /** Stream id, chunk index and shard index. */
+    private static final int SHARD_BYTES = 2 * Long.BYTES + Integer.BYTES + Short.BYTES;
+
+    private IndexKeys() {}
+
+    static byte[] shard(ShardId shard) {
+        return put('s', shard, 0).array();
+    }
+
+    static byte[] tombstone(ShardId shard) {
+        return put('t', shard, 0).array();
+    }
+
+    static byte[] deadPrefix(ShardId shard) {
+        return put('d', shard, 0).array();
+    }
+
+    static byte[] dead(ShardIndex.DeadRecord dead) {
+        return put('d', dead.shard(), Long.BYTES).putLong(dead.segment()).array();
+    }
+
+    static byte[] live(long segment) {
+        return segment('l', segment);
+    }
+
+    static byte[] obsolete(long segment) {
+        return segment('f', segment);
+    }
+
+    static ShardId shard(byte[] key) {
+        ByteBuffer in = ByteBuffer.wrap(key, 1, SHARD_BYTES);
+        StreamId stream = new StreamId(new UUID(in.getLong(), in.getLong()));
+        return new ShardId(new ChunkId(stream, in.getInt()), in.getShort());
+    }
+
+    static long deadSegment(byte[] key) {
+        return ByteBuffer.wrap(key).getLong(1 + SHARD_BYTES);
+    }
+
+    static long segment(byte[] key) {
+        return ByteBuffer.wrap(key).getLong(1);
+    }
+
+    static byte[] encode(LogPoint point) {
+        return ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(point.segment())
+                .putLong(point.offset())
+                .array();
+    }
+
+    static LogPoint point(byte[] value) {
+        ByteBuffer in = ByteBuffer.wrap(value);
+        return new LogPoint(in.getLong(), in.getLong());
+    }
+
+    static byte[] encode(Long number) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+    }
+
+    static long number(byte[] value) {
+        return ByteBuffer.wrap(value).getLong();
+    }
+
+    static boolean startsWith(byte[] key, byte[] prefix) {
+        return key.length >= prefix.length
+                && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+    }
+
+    private static ByteBuffer put(char kind, ShardId shard, int moreBytes) {
+        UUID stream = shard.chunk().stream().value();
+        return ByteBuffer.allocate(1 + SHARD_BYTES + moreBytes)
+                .put((byte) kind)
+                .putLong(stream.getMostSignificantBits())
+                .putLong(stream.getLeastSignificantBits())
+                .putInt(shard.chunk().index())
+                .putShort((short) shard.index());
+    }
+
+    private static byte[] segment(char kind, long segment) {
+        return ByteBuffer.allocate(1 + Long.BYTES).put((byte) kind).putLong(segment).array();
+    }
+}

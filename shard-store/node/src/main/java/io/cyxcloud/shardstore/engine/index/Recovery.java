@@ -1,0 +1,125 @@
+package io.cyxcloud.shardstore.engine.index;
+
+import io.cyxcloud.shardstore.engine.log.AlignedBuffer;
+import io.cyxcloud.shardstore.engine.log.LogPoint;
+import io.cyxcloud.shardstore.engine.log.RecordCodec;
+import io.cyxcloud.shardstore.engine.log.RecordHeader;
+import io.cyxcloud.shardstore.engine.log.SegmentFile;
+import io.cyxcloud.shardstore.engine.log.SegmentFiles;
+import io.cyxcloud.shardstore.engine.log.SegmentScan;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.NavigableMap;
+
+/**
+ * Brings the index up to date with the segments at startup. Replays from the index's checkpoint, or
+ * from the beginning if the index is missing, unreadable or ahead of the segments. Runs on the
+ * opening thread before anything else uses the files.
+ */
+public final class Recovery {
+    /**
+     * The recovered state.
+     *
+     * @param end the position of the next write; torn records beyond it are still in the file
+     */
+    public record Result(ShardIndex index, SegmentUsage usage, LogPoint end) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
+    private static final int FOLD_COUNT_MAX = 4096;
+
+    private final SegmentFiles files;
+    private final ShardIndex index;
+    private final SegmentUsage usage;
+    private IndexFold fold;
+
+    private Recovery(SegmentFiles files, ShardIndex index, SegmentUsage usage) {
+        this.files = files;
+        this.index = index;
+        this.usage = usage;
+        this.fold = new IndexFold(index, usage);
+    }
+
+    /**
+     * Runs recovery.
+     *
+     * @param tailBytes length of the log tail that may not have been durable at a crash
+     */
+    public static Result run(SegmentFiles files, IndexSource source, long tailBytes)
+            throws IOException {
+        files.ensureHeadroom(0);
+        ShardIndex index = source.open();
+        try {
+            deleteObsoleteSegments(files, index);
+            NavigableMap<Long, Long> sizes = files.sizes();
+            LogPoint checkpoint = index.checkpoint().orElse(LogPoint.START);
+            if (!checkpoint.equals(LogPoint.START)
+                    && checkpoint.offset() > sizes.getOrDefault(checkpoint.segment(), -1L)) {
+                LOG.warn("the index is ahead of the segments; rebuilding it");
+                index.close();
+                index = source.create();
+                checkpoint = LogPoint.START;
+            }
+            SegmentUsage usage = SegmentUsage.of(sizes, index.liveBytes());
+            LogPoint end = new Recovery(files, index, usage).replay(sizes, checkpoint, tailBytes);
+            if (sizes.containsKey(end.segment())) {
+                usage.setSizeBytes(end.segment(), end.offset());
+            }
+            return new Result(index, usage, end);
+        } catch (IOException | RuntimeException e) {
+            index.close();
+            throw e;
+        }
+    }
+
+    /** Deletes segments that were marked obsolete just before a crash. */
+    private static void deleteObsoleteSegments(SegmentFiles files, ShardIndex index)
+            throws IOException {
+        IndexChanges changes = new IndexChanges();
+        for (long segment : index.obsoleteSegments()) {
+            files.delete(segment);
+            changes.obsolete.put(segment, false);
+        }
+        if (!changes.obsolete.isEmpty()) {
+            index.apply(changes);
+        }
+    }
+
+    private LogPoint replay(NavigableMap<Long, Long> sizes, LogPoint from, long tailBytes)
+            throws IOException {
+        LogPoint end = from;
+        SegmentScan scan = new SegmentScan(files);
+        for (var segment : sizes.tailMap(from.segment()).entrySet()) {
+            boolean last = segment.getKey().equals(sizes.lastKey());
+            long size = segment.getValue();
+            LogPoint start =
+                    segment.getKey() == from.segment() ? from : new LogPoint(segment.getKey(), 0);
+            long verifyFrom = last ? size - tailBytes : size;
+            end = scan.scan(start, size, verifyFrom, this::foldRecord, this::wipe);
+        }
+        fold.apply(end);
+        return end;
+    }
+
+    private void foldRecord(RecordHeader header, LogPoint at) {
+        fold.add(header, at);
+        if (fold.count() >= FOLD_COUNT_MAX) {
+            fold.apply(at);
+            fold = new IndexFold(index, usage);
+        }
+    }
+
+    /**
+     * Erases the header of a torn record. Otherwise a later index rebuild would find it in the
+     * middle of the log, treat it as a corrupt shard and prefer it to an earlier intact copy.
+     */
+    private void wipe(RecordHeader header, LogPoint at) throws IOException {
+        LOG.warn("{} at {} was only partially written", header.shard(), at);
+        try (SegmentFile file = files.open(at.segment())) {
+            file.write(AlignedBuffer.allocate(RecordCodec.ALIGNMENT_BYTES), at.offset());
+            file.sync();
+        }
+    }
+}

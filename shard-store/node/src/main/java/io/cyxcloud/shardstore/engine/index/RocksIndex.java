@@ -1,0 +1,334 @@
+package io.cyxcloud.shardstore.engine.index;
+
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.shardstore.engine.log.DiskErrors;
+import io.cyxcloud.shardstore.engine.log.IndexEntry;
+import io.cyxcloud.shardstore.engine.log.LogPoint;
+
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+
+/**
+ * A RocksDB shard index without a write-ahead log. Updates lost in a crash are replayed from the
+ * segments, starting at the checkpoint. The checkpoint is written in the same batch as the entries
+ * it covers, and RocksDB persists batches atomically and in order, so a surviving checkpoint
+ * implies that all earlier entries survived.
+ *
+ * <p>Memory use is kept low because many nodes may share a process: at most two 2 MiB memtables and
+ * a 1 MiB block cache. Thread-safe, but must not be used after {@link #close}.
+ */
+public final class RocksIndex implements ShardIndex {
+    private static final Logger LOG = LoggerFactory.getLogger(RocksIndex.class);
+    private static final long MEMTABLE_BYTES = 2L << 20;
+    private static final int MEMTABLE_COUNT = 2;
+    private static final long CACHE_BYTES = 1L << 20;
+    private static final long FILE_BYTES = 8L << 20;
+    private static final int OPEN_FILES_MAX = 32;
+    private static final int BLOOM_BITS = 10;
+    private static final byte[] EMPTY_VALUE = {};
+    private static final byte[] FORMAT = {2};
+
+    private final BloomFilter bloom = new BloomFilter(BLOOM_BITS);
+    private final Cache cache = new LRUCache(CACHE_BYTES);
+    private final Options options;
+    private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+    private final RocksDB db;
+
+    private RocksIndex(Path directory, boolean readOnly) throws RocksDBException {
+        BlockBasedTableConfig table =
+                new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(bloom);
+        this.options =
+                new Options()
+                        .setCreateIfMissing(!readOnly)
+                        .setWriteBufferSize(MEMTABLE_BYTES)
+                        .setMaxWriteBufferNumber(MEMTABLE_COUNT)
+                        .setTargetFileSizeBase(FILE_BYTES)
+                        .setMaxOpenFiles(OPEN_FILES_MAX)
+                        .setKeepLogFileNum(2)
+                        // preallocating the manifest would consume the space reserve
+                        .setAllowFAllocate(false)
+                        .setInfoLogLevel(InfoLogLevel.ERROR_LEVEL)
+                        .setStatsDumpPeriodSec(0)
+                        .setTableFormatConfig(table);
+        try {
+            String path = directory.toString();
+            this.db = readOnly ? RocksDB.openReadOnly(options, path) : RocksDB.open(options, path);
+        } catch (RocksDBException e) {
+            closeOptions();
+            throw e;
+        }
+    }
+
+    /** Opens the index, or replaces it with an empty one if it cannot be opened. */
+    static RocksIndex open(Path directory) {
+        RocksDB.loadLibrary();
+        try {
+            RocksIndex index = new RocksIndex(directory, false);
+            if (index.checkOrInitFormat()) {
+                return index;
+            }
+            index.close();
+            LOG.warn("index {} has a different format and will be rebuilt", directory);
+        } catch (RocksDBException e) {
+            if (DiskErrors.isFull(e)) {
+                throw new IndexException(e); // the index is intact, and a rebuild would not fit
+            }
+            LOG.warn("index {} is unreadable and will be rebuilt: {}", directory, e.getMessage());
+        }
+        return create(directory);
+    }
+
+    /** Replaces any existing index with an empty one. */
+    static RocksIndex create(Path directory) {
+        RocksDB.loadLibrary();
+        deleteTree(directory);
+        try {
+            RocksIndex index = new RocksIndex(directory, false);
+            var _ = index.checkOrInitFormat();
+            return index;
+        } catch (RocksDBException e) {
+            throw new IndexException(e);
+        }
+    }
+
+    /** Opens the index of a stopped node without modifying it. */
+    public static RocksIndex openReadOnly(Path directory) {
+        RocksDB.loadLibrary();
+        try {
+            return new RocksIndex(directory, true);
+        } catch (RocksDBException e) {
+            throw new IndexException(e);
+        }
+    }
+
+    private boolean checkOrInitFormat() throws RocksDBException {
+        if (db.get(IndexKeys.FORMAT) == null && db.get(IndexKeys.CHECKPOINT) == null) {
+            // Write the format first, so that every non-empty index has it.
+            db.put(unlogged, IndexKeys.FORMAT, FORMAT);
+        }
+        return Arrays.equals(db.get(IndexKeys.FORMAT), FORMAT);
+    }
+
+    @Override
+    public Optional<IndexEntry> find(ShardId shard) {
+        return value(IndexKeys.shard(shard)).map(IndexEntry::decode);
+    }
+
+    @Override
+    public Optional<LogPoint> tombstone(ShardId shard) {
+        return value(IndexKeys.tombstone(shard)).map(IndexKeys::point);
+    }
+
+    @Override
+    public Set<Long> segmentsWithDeadRecords(ShardId shard) {
+        Set<Long> segments = new HashSet<>();
+        scan(IndexKeys.deadPrefix(shard), (key, value) -> segments.add(IndexKeys.deadSegment(key)));
+        return segments;
+    }
+
+    @Override
+    public void apply(IndexChanges changes) {
+        try (WriteBatch batch = new WriteBatch()) {
+            for (var change : changes.shards.entrySet()) {
+                byte[] key = IndexKeys.shard(change.getKey());
+                set(batch, key, change.getValue().map(IndexEntry::encode));
+            }
+            for (var change : changes.tombstones.entrySet()) {
+                byte[] key = IndexKeys.tombstone(change.getKey());
+                set(batch, key, change.getValue().map(IndexKeys::encode));
+            }
+            for (DeadRecord dead : changes.deadAdded) {
+                batch.put(IndexKeys.dead(dead), EMPTY_VALUE);
+            }
+            for (DeadRecord dead : changes.deadRemoved) {
+                batch.delete(IndexKeys.dead(dead));
+            }
+            for (var change : changes.liveBytes.entrySet()) {
+                byte[] key = IndexKeys.live(change.getKey());
+                set(batch, key, change.getValue().map(IndexKeys::encode));
+            }
+            for (var change : changes.obsolete.entrySet()) {
+                byte[] key = IndexKeys.obsolete(change.getKey());
+                set(batch, key, change.getValue() ? Optional.of(EMPTY_VALUE) : Optional.empty());
+            }
+            if (changes.checkpoint != null) {
+                batch.put(IndexKeys.CHECKPOINT, IndexKeys.encode(changes.checkpoint));
+            }
+            db.write(unlogged, batch);
+        } catch (RocksDBException e) {
+            throw new IndexException(e);
+        }
+    }
+
+    private static void set(WriteBatch batch, byte[] key, Optional<byte[]> value)
+            throws RocksDBException {
+        if (value.isPresent()) {
+            batch.put(key, value.get());
+        } else {
+            batch.delete(key);
+        }
+    }
+
+    @Override
+    public Optional<LogPoint> checkpoint() {
+        return value(IndexKeys.CHECKPOINT).map(IndexKeys::point);
+    }
+
+    @Override
+    public Map<Long, Long> liveBytes() {
+        Map<Long, Long> live = new HashMap<>();
+        scan(
+                IndexKeys.LIVE,
+                (key, value) -> live.put(IndexKeys.segment(key), IndexKeys.number(value)));
+        return live;
+    }
+
+    @Override
+    public Set<Long> obsoleteSegments() {
+        Set<Long> segments = new HashSet<>();
+        scan(IndexKeys.OBSOLETE, (key, value) -> segments.add(IndexKeys.segment(key)));
+        return segments;
+    }
+
+    @Override
+    public LogPoint published() {
+        return value(IndexKeys.PUBLISHED).map(IndexKeys::point).orElse(LogPoint.START);
+    }
+
+    @Override
+    public void markPublished(LogPoint upTo) {
+        putPosition(IndexKeys.PUBLISHED, upTo);
+    }
+
+    @Override
+    public LogPoint scrubbed() {
+        return value(IndexKeys.SCRUBBED).map(IndexKeys::point).orElse(LogPoint.START);
+    }
+
+    @Override
+    public void markScrubbed(LogPoint upTo) {
+        putPosition(IndexKeys.SCRUBBED, upTo);
+    }
+
+    private void putPosition(byte[] key, LogPoint point) {
+        try {
+            db.put(unlogged, key, IndexKeys.encode(point));
+        } catch (RocksDBException e) {
+            throw new IndexException(e);
+        }
+    }
+
+    @Override
+    public void forEachAfter(Optional<ShardId> after, BiPredicate<ShardId, IndexEntry> visitor) {
+        byte[] start = after.map(IndexKeys::shard).orElse(IndexKeys.SHARDS);
+        try (var entries = db.newIterator()) {
+            entries.seek(start);
+            if (after.isPresent() && entries.isValid() && Arrays.equals(entries.key(), start)) {
+                entries.next();
+            }
+            while (entries.isValid()
+                    && IndexKeys.startsWith(entries.key(), IndexKeys.SHARDS)
+                    && visitor.test(
+                            IndexKeys.shard(entries.key()), IndexEntry.decode(entries.value()))) {
+                entries.next();
+            }
+            entries.status();
+        } catch (RocksDBException e) {
+            throw new IndexException(e);
+        }
+    }
+
+    @Override
+    public void startFlush() {
+        flush(false);
+    }
+
+    @Override
+    public void flush() {
+        flush(true);
+    }
+
+    private void flush(boolean waiting) {
+        try (FlushOptions flushOptions = new FlushOptions().setWaitForFlush(waiting)) {
+            db.flush(flushOptions);
+        } catch (RocksDBException e) {
+            throw new IndexException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        db.close();
+        closeOptions();
+        unlogged.close();
+    }
+
+    private void closeOptions() {
+        options.close();
+        cache.close();
+        bloom.close();
+    }
+
+    private Optional<byte[]> value(byte[] key) {
+        try {
+            return Optional.ofNullable(db.get(key));
+        } catch (RocksDBException e) {
+            throw new IndexException(e);
+        }
+    }
+
+    private void scan(byte[] prefix, BiConsumer<byte[], byte[]> visitor) {
+        try (var entries = db.newIterator()) {
+            entries.seek(prefix);
+            while (entries.isValid() && IndexKeys.startsWith(entries.key(), prefix)) {
+                visitor.accept(entries.key(), entries.value());
+                entries.next();
+            }
+            entries.status();
+        } catch (RocksDBException e) {
+            throw new IndexException(e);
+        }
+    }
+
+    private static void deleteTree(Path directory) {
+        if (!Files.exists(directory)) {
+            return;
+        }
+        try (var tree = Files.walk(directory)) {
+            List<Path> deepestFirst = new ArrayList<>(tree.toList());
+            deepestFirst.sort(Comparator.reverseOrder());
+            for (Path path : deepestFirst) {
+                Files.delete(path);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,263 @@
+package io.cyxcloud.shardstore.engine.log;
+
+import io.cyxcloud.events.file.DurableFiles;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Stores segments as files in one directory, starting with {@code segment-0000000000.seg}. Writes
+ * use O_DIRECT where supported, because filling new page cache pages costs more CPU than all other
+ * work on a shard. Reads use the page cache. One read channel stays open for each segment that has
+ * been read, which is 4 per GiB with 256 MiB segments.
+ */
+public final class DiskSegmentFiles implements SegmentFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskSegmentFiles.class);
+    private static final Pattern NAME = Pattern.compile("segment-(\\d{10})\\.seg");
+    private static final String PROBE = "direct-probe";
+
+    /**
+     * {@code com.sun.nio.file.ExtendedOpenOption.DIRECT} from jdk.unsupported. Loaded by name
+     * because the compiler's warning about it cannot be suppressed locally.
+     */
+    private static final Optional<OpenOption> DIRECT = directOption();
+
+    /** Enough to flush both memtables of the index. */
+    private static final long HEADROOM_BYTES = 4 << 20;
+
+    private static final long RESERVE_BYTES_MIN = 2 << 20;
+    private static final long RESERVE_BYTES_MAX = 16 << 20;
+    private static final long RESERVE_DIVISOR = 1_000;
+
+    private final Path directory;
+    private final SpaceReserve reserve;
+    private final long reserveBytes;
+    private final FileStore fileStore;
+    private final boolean direct;
+    private final ConcurrentHashMap<Long, FileChannel> readers = new ConcurrentHashMap<>();
+
+    public DiskSegmentFiles(Path directory) throws IOException {
+        this(directory, true);
+    }
+
+    /**
+     * Opens the segment directory, creating it if needed.
+     *
+     * @param direct whether to use O_DIRECT for writes where supported
+     */
+    public DiskSegmentFiles(Path directory, boolean direct) throws IOException {
+        DurableFiles.createDirectories(directory);
+        this.directory = directory;
+        this.fileStore = Files.getFileStore(directory);
+        this.reserve = new SpaceReserve(directory.resolveSibling("."));
+        this.reserveBytes =
+                Math.clamp(
+                        fileStore.getTotalSpace() / RESERVE_DIVISOR,
+                        RESERVE_BYTES_MIN,
+                        RESERVE_BYTES_MAX);
+        this.direct = direct && DIRECT.isPresent() && supportsDirectWrites(directory);
+    }
+
+    /** Returns whether writes bypass the page cache. */
+    boolean isDirect() {
+        return direct;
+    }
+
+    private static Optional<OpenOption> directOption() {
+        try {
+            Class<?> options = Class.forName("com.sun.nio.file.ExtendedOpenOption");
+            return Arrays.stream(options.getEnumConstants())
+                    .filter(option -> option.toString().equals("DIRECT"))
+                    .map(OpenOption.class::cast)
+                    .findFirst();
+        } catch (ClassNotFoundException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Tests both open and write, because some file systems reject O_DIRECT only on write. */
+    private static boolean supportsDirectWrites(Path directory) throws IOException {
+        Path probe = directory.resolve(PROBE);
+        try (FileChannel channel =
+                FileChannel.open(
+                        probe,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.WRITE,
+                        DIRECT.orElseThrow())) {
+            ByteBuffer page = AlignedBuffer.allocate(RecordCodec.ALIGNMENT_BYTES);
+            return channel.write(page, 0) == RecordCodec.ALIGNMENT_BYTES;
+        } catch (IOException | UnsupportedOperationException e) {
+            LOG.info(
+                    "{} does not support O_DIRECT, writing through the page cache: {}",
+                    directory,
+                    e.toString());
+            return false;
+        } finally {
+            Files.deleteIfExists(probe);
+        }
+    }
+
+    private Path path(long segment) {
+        return directory.resolve("segment-%010d.seg".formatted(segment));
+    }
+
+    @Override
+    public NavigableMap<Long, Long> sizes() throws IOException {
+        NavigableMap<Long, Long> sizes = new TreeMap<>();
+        try (var files = Files.newDirectoryStream(directory)) {
+            for (Path file : files) {
+                Path name = file.getFileName();
+                Matcher matcher = NAME.matcher(name == null ? "" : name.toString());
+                if (matcher.matches()) {
+                    sizes.put(Long.parseLong(matcher.group(1)), Files.size(file));
+                }
+            }
+        }
+        return sizes;
+    }
+
+    @Override
+    public long freeBytes() throws IOException {
+        return fileStore.getUsableSpace();
+    }
+
+    @Override
+    public boolean punchHole(LogPoint from, long lengthBytes) {
+        return NativeFiles.punchHole(path(from.segment()), from.offset(), lengthBytes);
+    }
+
+    @Override
+    public void ensureHeadroom(long bytes) throws IOException {
+        if (freeBytes() < bytes + HEADROOM_BYTES) {
+            reserve.release();
+        }
+    }
+
+    @Override
+    public void restoreReserve(long freeBytesMin) {
+        try {
+            if (freeBytes() > Math.max(freeBytesMin, HEADROOM_BYTES) + 2 * reserveBytes) {
+                reserve.allocate(reserveBytes);
+            }
+        } catch (IOException e) {
+            LOG.debug(
+                    "could not read the free space of {}",
+                    directory,
+                    e); // health() reports this failure.
+        }
+    }
+
+    @Override
+    public SegmentFile create(long segment) throws IOException {
+        SegmentFile file = openFile(segment, StandardOpenOption.CREATE_NEW);
+        syncDirectory();
+        return file;
+    }
+
+    @Override
+    public SegmentFile open(long segment) throws IOException {
+        return openFile(segment, null);
+    }
+
+    private SegmentFile openFile(long segment, @Nullable OpenOption create) throws IOException {
+        Set<OpenOption> options = new HashSet<>(Set.of(StandardOpenOption.WRITE));
+        if (create != null) {
+            options.add(create);
+        }
+        if (direct) {
+            options.add(DIRECT.orElseThrow());
+        }
+        Path path = path(segment);
+        return new DiskSegmentFile(path, FileChannel.open(path, options));
+    }
+
+    @Override
+    public void delete(long segment) throws IOException {
+        if (Files.deleteIfExists(path(segment))) {
+            syncDirectory();
+        }
+        FileChannel reader = readers.remove(segment);
+        if (reader != null) {
+            // Concurrent readers fail and then look up the shard again.
+            reader.close();
+        }
+    }
+
+    @Override
+    public void read(LogPoint at, long skipBytes, ByteBuffer into) throws IOException {
+        FileChannel channel = reader(at.segment());
+        long position = at.offset() + skipBytes;
+        try {
+            while (into.hasRemaining()) {
+                int count = channel.read(into, position);
+                if (count < 0) {
+                    throw new EOFException("segment " + at.segment() + " ends at " + position);
+                }
+                position += count;
+            }
+        } catch (ClosedChannelException e) {
+            // Interrupting a reader closes the channel. The next read reopens it.
+            readers.remove(at.segment(), channel);
+            throw e;
+        }
+    }
+
+    @Override
+    public void probe(long segment) throws IOException {
+        Set<OpenOption> options = new HashSet<>(Set.of(StandardOpenOption.READ));
+        if (direct) {
+            options.add(DIRECT.orElseThrow()); // The page cache would hide a dead disk.
+        }
+        try (FileChannel channel = FileChannel.open(path(segment), options)) {
+            var _ = channel.read(AlignedBuffer.allocate(RecordCodec.ALIGNMENT_BYTES), 0);
+        }
+    }
+
+    private FileChannel reader(long segment) throws IOException {
+        FileChannel open = readers.get(segment);
+        if (open != null) {
+            return open;
+        }
+        synchronized (readers) {
+            FileChannel earlier = readers.get(segment);
+            if (earlier != null) {
+                return earlier;
+            }
+            FileChannel fresh = FileChannel.open(path(segment), StandardOpenOption.READ);
+            readers.put(segment, fresh);
+            return fresh;
+        }
+    }
+
+    private void syncDirectory() throws IOException {
+        DurableFiles.sync(directory);
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (FileChannel channel : readers.values()) {
+            channel.close();
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.cyxcloud.shardstore.engine.maintenance;
+
+import io.cyxcloud.shardstore.engine.index.SegmentUsage;
+import io.cyxcloud.shardstore.engine.log.DiskErrors;
+import io.cyxcloud.shardstore.engine.log.SegmentFiles;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * Periodically reads one page so that a failing disk is detected even when idle. A single
+ * unreadable segment is only reported as suspect. If no segment is readable the disk is unhealthy,
+ * and after several consecutive failures it is permanently declared lost, because by then its
+ * shards have been reported missing. Used by one thread, except for {@link #lastFailure}.
+ */
+public final class DiskProbe {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskProbe.class);
+
+    /**
+     * Consecutive failed probes before the disk is lost; enough to ride out a briefly loose cable.
+     */
+    static final int FAILURE_COUNT_MAX = 6;
+
+    private static final int SEGMENT_COUNT_MAX = 16;
+
+    private final String name;
+    private final SegmentFiles files;
+    private final SegmentUsage usage;
+    private final LongConsumer onSuspectSegment;
+    private final Consumer<String> onLost;
+    private long next;
+    private int failureCount;
+    private volatile @Nullable String lastFailure;
+
+    /**
+     * Creates a probe.
+     *
+     * @param onSuspectSegment receives each segment that fails with a media error
+     * @param onLost called once with the reason when the disk is declared lost
+     */
+    public DiskProbe(
+            String name,
+            SegmentFiles files,
+            SegmentUsage usage,
+            LongConsumer onSuspectSegment,
+            Consumer<String> onLost) {
+        this.name = name;
+        this.files = files;
+        this.usage = usage;
+        this.onSuspectSegment = onSuspectSegment;
+        this.onLost = onLost;
+    }
+
+    /** Probes one segment, and others only if that one is unreadable. */
+    void step() {
+        if (failureCount >= FAILURE_COUNT_MAX) {
+            return;
+        }
+        List<Long> segments = nonEmptySegments();
+        if (segments.isEmpty()) {
+            return;
+        }
+        int first = (int) Math.floorMod(next++, (long) segments.size());
+        int stride = Math.max(1, segments.size() / SEGMENT_COUNT_MAX);
+        int tries = Math.min(segments.size(), SEGMENT_COUNT_MAX);
+        String failure = "";
+        for (int i = 0; i < tries; i++) {
+            long segment = segments.get((first + i * stride) % segments.size());
+            @Nullable IOException error = tryRead(segment);
+            if (error == null) {
+                failureCount = 0;
+                lastFailure = null;
+                return;
+            }
+            failure = "segment " + segment + ": " + error;
+            if (DiskErrors.isMediaError(error)) {
+                onSuspectSegment.accept(segment);
+            }
+        }
+        failureCount++;
+        lastFailure = "disk is not responding: " + failure;
+        LOG.error("disk {} is not responding: {}", name, failure);
+        if (failureCount == FAILURE_COUNT_MAX) {
+            onLost.accept("disk lost: " + failure);
+        }
+    }
+
+    /** Returns the error of the last probe, or null if it succeeded. */
+    @Nullable String lastFailure() {
+        return lastFailure;
+    }
+
+    private List<Long> nonEmptySegments() {
+        List<Long> segments = new ArrayList<>();
+        usage.all()
+                .forEach((segment, used) -> {
+                    if (used.sizeBytes() > 0) {
+                        segments.add(segment);
+                    }
+                });
+        return segments;
+    }
+
+    private @Nullable IOException tryRead(long segment) {
+        try {
+            files.probe(segment);
+            return null;
+        } catch (NoSuchFileException e) {
+            // Compaction may have deleted the segment concurrently.
+            return usage.exists(segment) ? e : null;
+        } catch (IOException e) {
+            return DiskErrors.isResourceExhaustion(e) ? null : e;
+        }
+    }
+}

@@ -1,0 +1,378 @@
+package io.cyxcloud.shardstore.kafka;
+
+import io.cyxcloud.events.chunk.ShardEvent;
+import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
+import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
+import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
+import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.shardstore.engine.ShardEngine;
+import io.cyxcloud.shardstore.engine.api.DeletedShard;
+import io.cyxcloud.shardstore.engine.api.DurableChange;
+import io.cyxcloud.shardstore.engine.api.EngineListener;
+import io.cyxcloud.shardstore.engine.api.StoredShard;
+import io.cyxcloud.shardstore.engine.log.LogPoint;
+import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
+import io.cyxcloud.shardstore.protocol.ShardException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * Publishes ShardStored and ShardDeleted for every durable change on one disk, at least once and
+ * across crashes. Also publishes missing and corrupt shards found by readers and the scrubber, on a
+ * best-effort basis.
+ *
+ * <p>A dedicated thread does all appends, because they can block for seconds during an event log
+ * outage and must not stall event loops or the committer. It first republishes the changes between
+ * the checkpoint in the engine's index and the end of the log at startup, then publishes new
+ * changes from the committer. The checkpoint advances as appends are acknowledged.
+ *
+ * <p>At {@code unpublishedCountMax} the node rejects new puts ({@link #isSaturated}), but puts
+ * already in the engine still complete. Failed appends are retried until the publisher closes.
+ * Reports that overflow the queue are dropped, because the next reader reports them again.
+ */
+public final class ShardPublisher implements EngineListener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardPublisher.class);
+
+    /** The reporter name for shards on a lost disk. */
+    private static final String LOST_DISK = "lost disk";
+
+    /** The reporter name for corruption found by background work. */
+    private static final String REPORTER = "scrub";
+
+    private static final int REPORT_COUNT_MAX = 256;
+    private static final int REPLAY_WINDOW = 500;
+    private static final long RETRY_BACKOFF_MS = 200;
+    private static final long CHECKPOINT_PERIOD_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long POLL_MS = 250;
+    private static final long CLOSE_WAIT_MS_MAX = 2_000;
+
+    /** Aborts a replay when the publisher is closing. */
+    private static final class StoppedException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    private final NodeId node;
+    private final ShardEventSink eventSink;
+    private final InstantSource clock;
+    private final int unpublishedCountMax;
+    private final UnpublishedChanges unpublished = new UnpublishedChanges();
+    private final BlockingQueue<UnpublishedChanges.Entry> pending;
+    // Bounded by the number of unpublished changes.
+    private final Queue<UnpublishedChanges.Entry> failed = new ConcurrentLinkedQueue<>();
+    private final BlockingQueue<ShardEvent> reports = new ArrayBlockingQueue<>(REPORT_COUNT_MAX);
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private @Nullable Thread thread;
+    private volatile @Nullable ShardEngine engine;
+    // Confined to the publishing thread.
+    private boolean checkpointEnabled = true;
+
+    /**
+     * Creates a publisher.
+     *
+     * @param unpublishedCountMax number of unpublished changes at which puts are rejected
+     * @param putsInFlightMax number of puts that may still become durable after that
+     */
+    public ShardPublisher(
+            NodeId node,
+            ShardEventSink eventSink,
+            InstantSource clock,
+            int unpublishedCountMax,
+            int putsInFlightMax) {
+        this.node = node;
+        this.eventSink = eventSink;
+        this.clock = clock;
+        this.unpublishedCountMax = unpublishedCountMax;
+        this.pending = new ArrayBlockingQueue<>(unpublishedCountMax + putsInFlightMax);
+    }
+
+    /** Starts publishing. Call once, with the engine that calls {@link #onDurable}. */
+    public void start(ShardEngine engine) {
+        this.engine = engine;
+        thread = Thread.ofPlatform().name("publisher-" + node).start(() -> run(engine));
+    }
+
+    @Override
+    public void onDurable(DurableChange change) {
+        if (!pending.offer(unpublished.add(change))) {
+            // The change is not lost: its entry holds back the checkpoint, so the next start
+            // publishes it.
+            LOG.error(
+                    "publish queue is full; the event for {} is deferred until the next start",
+                    change.shard());
+        }
+    }
+
+    @Override
+    public void onCorrupt(ShardId shard, String detail) {
+        report(new ShardCorrupt(shard, node, REPORTER, detail, clock.millis()));
+    }
+
+    /** Reports the disk's shards as missing, as far as its index is still readable. */
+    @Override
+    public void onDiskLost(String reason) {
+        LOG.error("node {}: {}", node, reason);
+        ShardEngine currentEngine = engine;
+        if (currentEngine != null) {
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("lost-disk-" + node)
+                    .start(() ->
+                            reportMissing(visitor ->
+                                    currentEngine.forEach((shard, stat) -> visitor.accept(shard))));
+        }
+    }
+
+    /**
+     * Reports the shards of a lost disk as missing, with backpressure from the event log. Shards
+     * that cannot be listed are reported when a read fails.
+     *
+     * @param shards passes each shard to the given visitor
+     */
+    public void reportMissing(Consumer<Consumer<ShardId>> shards) {
+        AtomicLong count = new AtomicLong();
+        try {
+            shards.accept(shard -> {
+                reportBlocking(new ShardMissing(shard, node, LOST_DISK, clock.millis()));
+                count.incrementAndGet();
+            });
+        } catch (ShardException | StorageDirectoryException e) {
+            LOG.warn("node {}: could not list all shards of a lost disk: {}", node, e.getMessage());
+        }
+        LOG.error("node {}: reported {} shards of a lost disk as missing", node, count);
+    }
+
+    /** Returns whether the unpublished backlog is so large that puts must be rejected. */
+    public boolean isSaturated() {
+        return unpublished.count() >= unpublishedCountMax;
+    }
+
+    /** Queues a report without blocking, or drops it if the queue is full. */
+    public void report(ShardEvent event) {
+        if (!reports.offer(event)) {
+            LOG.warn("report queue is full, dropping {}", event);
+        }
+    }
+
+    /** Queues a report that would not be repeated if dropped. Blocks while the queue is full. */
+    public void reportBlocking(ShardEvent event) {
+        try {
+            boolean taken = false;
+            while (!taken && !closing.get()) {
+                taken = reports.offer(event, POLL_MS, TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Waits a few seconds for unpublished changes and saves the checkpoint. The engine must still
+     * be open.
+     */
+    @Override
+    public void close() {
+        Thread running = thread;
+        if (running == null || !closing.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            if (!running.join(Duration.ofMillis(CLOSE_WAIT_MS_MAX))) {
+                running.interrupt();
+                running.join();
+            }
+        } catch (InterruptedException e) {
+            running.interrupt();
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void run(ShardEngine engine) {
+        try {
+            try {
+                replay(engine);
+            } catch (UncheckedIOException | ShardException e) {
+                // Freeze the checkpoint so that the next start retries the replay. New changes are
+                // still published.
+                checkpointEnabled = false;
+                LOG.error("node {}: failed to republish changes from before the restart", node, e);
+            }
+            publishLoop(engine);
+        } catch (InterruptedException | StoppedException e) {
+            LOG.info(
+                    "node {}: stopped with {} unpublished shard events", node, unpublished.count());
+        } catch (RuntimeException e) {
+            // Puts are rejected once the backlog reaches its limit. A restart resumes publishing.
+            LOG.error("node {}: shard event publisher failed; restart the node", node, e);
+        }
+    }
+
+    private void replay(ShardEngine engine) throws InterruptedException {
+        List<DurableChange> window = new ArrayList<>();
+        engine.replay(
+                engine.published(),
+                shard -> {
+                    window.add(shard);
+                    if (window.size() >= REPLAY_WINDOW) {
+                        republish(engine, window);
+                    }
+                });
+        republish(engine, window);
+        engine.markPublished(engine.openedAt());
+    }
+
+    /** Publishes the window and blocks until the event log has accepted all of it. */
+    private void republish(ShardEngine engine, List<DurableChange> window) {
+        List<DurableChange> remaining = List.copyOf(window);
+        while (!remaining.isEmpty()) {
+            List<CompletableFuture<?>> appends = new ArrayList<>();
+            remaining.forEach(shard -> appends.add(append(event(shard))));
+            List<DurableChange> retries = new ArrayList<>();
+            for (int i = 0; i < remaining.size(); i++) {
+                if (!succeeded(appends.get(i))) {
+                    retries.add(remaining.get(i));
+                }
+            }
+            remaining = retries;
+        }
+        if (!window.isEmpty()) {
+            LOG.info("node {}: republished {} shard events", node, window.size());
+            engine.markPublished(window.getLast().end());
+            window.clear();
+        }
+    }
+
+    private boolean succeeded(CompletableFuture<?> append) {
+        try {
+            var _ = append.get();
+            return true;
+        } catch (ExecutionException e) {
+            backOff();
+            return false;
+        } catch (InterruptedException e) {
+            throw new StoppedException();
+        }
+    }
+
+    private void backOff() {
+        if (closing.get()) {
+            throw new StoppedException();
+        }
+        try {
+            TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF_MS);
+        } catch (InterruptedException e) {
+            throw new StoppedException();
+        }
+    }
+
+    private void publishLoop(ShardEngine engine) throws InterruptedException {
+        LogPoint checkpointed = engine.openedAt();
+        long checkpointedNanos = System.nanoTime();
+        while (!closing.get() || unpublished.count() > 0) {
+            UnpublishedChanges.Entry next = pending.poll(POLL_MS, TimeUnit.MILLISECONDS);
+            if (next != null) {
+                publish(next);
+            }
+            retryFailed();
+            publishReports();
+            LogPoint upTo = unpublished.watermark().orElse(checkpointed);
+            boolean due = System.nanoTime() - checkpointedNanos >= CHECKPOINT_PERIOD_NANOS;
+            if (due && !upTo.equals(checkpointed)) {
+                checkpoint(engine, upTo);
+                checkpointed = upTo;
+                checkpointedNanos = System.nanoTime();
+            }
+        }
+        checkpoint(engine, unpublished.watermark().orElse(checkpointed));
+    }
+
+    /**
+     * Saves the published position. A failure only causes duplicate events after the next start.
+     */
+    private void checkpoint(ShardEngine engine, LogPoint upTo) {
+        if (!checkpointEnabled) {
+            return;
+        }
+        try {
+            engine.markPublished(upTo);
+        } catch (ShardException e) {
+            checkpointEnabled = false;
+            LOG.error("node {}: failed to save the published position {}", node, upTo, e);
+        }
+    }
+
+    private void publish(UnpublishedChanges.Entry entry) {
+        var _ =
+                append(event(entry.change))
+                        .whenComplete((done, failure) -> {
+                            if (failure == null) {
+                                unpublished.markPublished(entry);
+                            } else {
+                                failed.add(entry);
+                            }
+                        });
+    }
+
+    private void retryFailed() {
+        int count = failed.size();
+        if (count > 0) {
+            LOG.warn("node {}: failed to publish {} shard events; retrying", node, count);
+            backOff();
+        }
+        for (int i = 0; i < count; i++) {
+            UnpublishedChanges.Entry entry = failed.poll();
+            if (entry != null) {
+                publish(entry);
+            }
+        }
+    }
+
+    private void publishReports() {
+        for (ShardEvent event = reports.poll(); event != null; event = reports.poll()) {
+            ShardEvent reported = event;
+            var _ =
+                    append(reported)
+                            .whenComplete((done, failure) -> {
+                                if (failure != null) {
+                                    LOG.warn("failed to publish {}", reported, failure);
+                                }
+                            });
+        }
+    }
+
+    private CompletableFuture<?> append(ShardEvent event) {
+        try {
+            return eventSink.publish(event);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private ShardEvent event(DurableChange change) {
+        return switch (change) {
+            case StoredShard shard ->
+                    new ShardStored(
+                            shard.shard(), node, shard.sizeBytes(), shard.blake3(), shard.atMs());
+            case DeletedShard shard -> new ShardDeleted(shard.shard(), node, shard.atMs());
+        };
+    }
+}

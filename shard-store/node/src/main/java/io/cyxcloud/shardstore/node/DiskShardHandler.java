@@ -1,0 +1,224 @@
+package io.cyxcloud.shardstore.node;
+
+import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
+import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.shardstore.engine.api.EngineHealth;
+import io.cyxcloud.shardstore.engine.api.LatencyWindow;
+import io.cyxcloud.shardstore.protocol.NodeReport;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.shardstore.protocol.ShardException;
+import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.shardstore.protocol.ShardHandler;
+import io.cyxcloud.shardstore.protocol.ShardPage;
+import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.shardstore.protocol.ShardSlice;
+import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.netty.buffer.ByteBuf;
+
+import java.time.InstantSource;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+
+/**
+ * Serves shard requests from the node's disks. Methods are called on event loops, so disk reads run
+ * on a small thread pool and fail with BUSY when its queue is full. A read that finds a shard
+ * missing or corrupt also reports it to the event log.
+ */
+final class DiskShardHandler implements ShardHandler, AutoCloseable {
+    private static final int BUSY_RETRY_MS = 50;
+    private static final int CLOSE_WAIT_SECONDS = 10;
+
+    private final NodeId self;
+    private final NodeDisks disks;
+    private final InstantSource clock;
+    private final ThreadPoolExecutor readers;
+    private final ShardReportLimiter reportLimiter = new ShardReportLimiter();
+    private final LatencyWindow gatewayReads = new LatencyWindow();
+    private final LongAdder gatewayReadBytes = new LongAdder();
+
+    DiskShardHandler(NodeId self, NodeDisks disks, StorageNodeLimits limits, InstantSource clock) {
+        this.self = self;
+        this.disks = disks;
+        this.clock = clock;
+        this.readers =
+                new ThreadPoolExecutor(
+                        limits.readThreads(),
+                        limits.readThreads(),
+                        0,
+                        TimeUnit.SECONDS,
+                        new ArrayBlockingQueue<>(limits.readQueueCountMax()),
+                        Thread.ofPlatform().name("reader-" + self + "-", 0).factory());
+    }
+
+    @Override
+    public CompletableFuture<Void> put(
+            PeerIdentity from, ShardId id, ByteBuf payload, Bytes blake3) {
+        if (disks.isSaturated()) {
+            payload.release();
+            return CompletableFuture.failedFuture(
+                    busy("node " + self + " has too many shard events waiting for the event log"));
+        }
+        if (disks.count() == 1) {
+            return disks.put(id, payload, blake3);
+        }
+        // Finding the shard's disk requires index lookups, which may block on disk reads.
+        CompletableFuture<Void> response = new CompletableFuture<>();
+        try {
+            readers.execute(() -> {
+                var _ =
+                        disks.put(id, payload, blake3)
+                                .whenComplete((ok, failure) -> {
+                                    if (failure == null) {
+                                        response.complete(null);
+                                    } else {
+                                        response.completeExceptionally(failure);
+                                    }
+                                });
+            });
+        } catch (RejectedExecutionException e) {
+            payload.release();
+            response.completeExceptionally(busy("queue full"));
+        }
+        return response;
+    }
+
+    @Override
+    public CompletableFuture<ShardSlice> get(
+            PeerIdentity from, ShardId id, int offset, int lengthBytes) {
+        long startNs = System.nanoTime();
+        CompletableFuture<ShardSlice> read =
+                onReader(() -> {
+                    try {
+                        return disks.read(id, offset, lengthBytes);
+                    } catch (ShardException e) {
+                        report(from, id, e);
+                        throw e;
+                    }
+                });
+        return from.role() != PeerRole.GATEWAY
+                ? read
+                : read.whenComplete((_, failure) -> {
+                    if (failure == null) {
+                        gatewayReads.record(System.nanoTime() - startNs);
+                        gatewayReadBytes.add(lengthBytes);
+                    }
+                });
+    }
+
+    /** Returns the latencies of gateway reads since the last call, including queue time. */
+    LatencyWindow.Snapshot takeGatewayReads() {
+        return gatewayReads.take();
+    }
+
+    /** Returns the bytes served to gateways since the last call. */
+    long takeGatewayReadBytes() {
+        return gatewayReadBytes.sumThenReset();
+    }
+
+    @Override
+    public CompletableFuture<ShardStat> stat(PeerIdentity from, ShardId id) {
+        return onReader(() ->
+                disks.stat(id)
+                        .orElseThrow(
+                                () -> new ShardException(ShardFailure.NOT_FOUND, id.toString())));
+    }
+
+    @Override
+    public CompletableFuture<Void> delete(PeerIdentity from, ShardId id) {
+        return disks.delete(id);
+    }
+
+    @Override
+    public CompletableFuture<ShardPage> list(PeerIdentity from, ShardRange range, int countMax) {
+        return onReader(() -> disks.list(range, countMax));
+    }
+
+    @Override
+    public CompletableFuture<ShardStat> verify(PeerIdentity from, ShardId id) {
+        return onReader(() -> {
+            try {
+                return disks.verify(id);
+            } catch (ShardException e) {
+                report(from, id, e);
+                throw e;
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<NodeReport> health(int requestsInFlight) {
+        return onReader(() ->
+                switch (disks.health()) {
+                    case EngineHealth.Healthy() ->
+                            health(NodeReport.Level.HEALTHY, "", requestsInFlight);
+                    case EngineHealth.Degraded(String reason) ->
+                            health(NodeReport.Level.DEGRADED, reason, requestsInFlight);
+                    case EngineHealth.Failed(String reason) ->
+                            health(NodeReport.Level.FAILED, reason, requestsInFlight);
+                });
+    }
+
+    private NodeReport health(NodeReport.Level level, String reason, int requestsInFlight) {
+        return new NodeReport(
+                level, reason, requestsInFlight, disks.capacityBytes(), disks.usedBytes());
+    }
+
+    private void report(PeerIdentity from, ShardId id, ShardException failure) {
+        long nowMs = clock.millis();
+        String reporter = from.toString();
+        switch (failure.failure()) {
+            case NOT_FOUND -> {
+                if (reportLimiter.admit(id, nowMs)) {
+                    disks.publisher().report(new ShardMissing(id, self, reporter, nowMs));
+                }
+            }
+            case CORRUPT -> {
+                if (reportLimiter.admit(id, nowMs)) {
+                    String detail = String.valueOf(failure.getMessage());
+                    disks.publisher().report(new ShardCorrupt(id, self, reporter, detail, nowMs));
+                }
+            }
+            case BUSY, DISK_FULL, UNAVAILABLE, TIMEOUT, PROTOCOL, REJECTED -> {}
+        }
+    }
+
+    private <T> CompletableFuture<T> onReader(Supplier<T> read) {
+        CompletableFuture<T> response = new CompletableFuture<>();
+        try {
+            readers.execute(() -> {
+                try {
+                    response.complete(read.get());
+                } catch (RuntimeException e) {
+                    response.completeExceptionally(e);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            response.completeExceptionally(busy("read queue full"));
+        }
+        return response;
+    }
+
+    private static ShardException busy(String reason) {
+        return new ShardException(ShardFailure.BUSY, reason, BUSY_RETRY_MS, null);
+    }
+
+    /** Stops the read threads after they finish the queued work. */
+    @Override
+    public void close() {
+        readers.shutdown();
+        try {
+            var _ = readers.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

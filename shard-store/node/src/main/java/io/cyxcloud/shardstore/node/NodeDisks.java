@@ -1,0 +1,412 @@
+package io.cyxcloud.shardstore.node;
+
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.shardstore.engine.ShardEngine;
+import io.cyxcloud.shardstore.engine.api.EngineConfig;
+import io.cyxcloud.shardstore.engine.api.EngineHealth;
+import io.cyxcloud.shardstore.engine.api.EngineReport;
+import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
+import io.cyxcloud.shardstore.hash.Blake3;
+import io.cyxcloud.shardstore.kafka.ShardEventSink;
+import io.cyxcloud.shardstore.kafka.ShardPublisher;
+import io.cyxcloud.shardstore.protocol.ShardException;
+import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.shardstore.protocol.ShardPage;
+import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.shardstore.protocol.ShardSlice;
+import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.cyxcloud.shardstore.reconcile.LocalShards;
+import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
+
+/**
+ * Presents the disks of one node as a single store. Each shard is stored entirely on one disk: the
+ * disk that already has it, or a random disk weighted by free capacity. Every disk has its own log,
+ * index and threads, so a disk failure loses only that disk's shards. Thread-safe.
+ */
+public final class NodeDisks implements LocalShards, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeDisks.class);
+
+    private final List<NodeDisk> disks;
+    private final List<LostDisk> lost;
+    private final NodeId node;
+    // Target disks of in-flight puts, so that concurrent puts of one shard go to the same disk.
+    private final ConcurrentHashMap<ShardId, NodeDisk> putsInFlight = new ConcurrentHashMap<>();
+
+    private NodeDisks(NodeId node, List<NodeDisk> disks, List<LostDisk> lost) {
+        this.node = node;
+        this.disks = List.copyOf(disks);
+        this.lost = List.copyOf(lost);
+    }
+
+    /**
+     * Opens all data directories of the node. Skips unreadable directories as long as one can be
+     * opened.
+     *
+     * @throws StorageDirectoryException if a directory belongs to another node or is in use, or if
+     *     none is readable
+     */
+    static NodeDisks open(StorageNodeConfig config, ShardEventSink facts, InstantSource clock) {
+        NodeIdentity.claim(config.dataDirs(), config.id());
+        List<NodeDisk> disks = new ArrayList<>();
+        List<LostDisk> lost = new ArrayList<>();
+        @Nullable StorageDirectoryException last = null;
+        for (Path directory : config.dataDirs()) {
+            try {
+                disks.add(open(directory, config, facts, clock));
+            } catch (StorageDirectoryException e) {
+                last = e;
+                if (e.isRejection()) {
+                    break;
+                }
+                LOG.error("node {} could not open a disk and continues without it", config.id(), e);
+                lost.add(new LostDisk(directory, String.valueOf(e.getMessage())));
+            }
+        }
+        if (last != null && (last.isRejection() || disks.isEmpty())) {
+            disks.forEach(disk -> disk.engine().close());
+            throw last;
+        }
+        return new NodeDisks(config.id(), disks, lost);
+    }
+
+    private static NodeDisk open(
+            Path directory, StorageNodeConfig config, ShardEventSink facts, InstantSource clock) {
+        ShardPublisher publisher =
+                new ShardPublisher(
+                        config.id(),
+                        facts,
+                        clock,
+                        config.limits().unpublishedCountMax(),
+                        config.engine().queueCountMax());
+        ShardEngine engine =
+                ShardEngine.open(directory, engineConfigFor(directory, config), publisher, clock);
+        return new NodeDisk(directory, engine, publisher);
+    }
+
+    /**
+     * Returns the disk's engine configuration. With several disks, capacity is capped at the file
+     * system size.
+     */
+    private static EngineConfig engineConfigFor(Path directory, StorageNodeConfig config) {
+        if (config.dataDirs().size() == 1) {
+            return config.engine();
+        }
+        try {
+            return config.engine()
+                    .withCapacityAtMost(Files.getFileStore(directory).getTotalSpace());
+        } catch (IOException e) {
+            throw new StorageDirectoryException(
+                    "directory " + directory + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the number of disks that were opened. */
+    int count() {
+        return disks.size();
+    }
+
+    /**
+     * Returns the disks that have not been lost since startup, or all disks if every one is lost.
+     */
+    private List<NodeDisk> activeDisks() {
+        List<NodeDisk> active = disks.stream().filter(disk -> !disk.engine().isLost()).toList();
+        return active.isEmpty() ? disks : active;
+    }
+
+    /** Starts publishing shard events for all disks. */
+    void start() {
+        disks.forEach(disk -> disk.publisher().start(disk.engine()));
+        for (LostDisk disk : lost) {
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("lost-disk-" + node)
+                    .start(() -> disk.report(publisher()));
+        }
+    }
+
+    /** Stores a shard on one of the disks. See {@link ShardEngine#put}. */
+    public CompletableFuture<Void> put(ShardId id, ByteBuf payload, Bytes blake3) {
+        NodeDisk disk;
+        try {
+            disk =
+                    lookUp(id)
+                            .holder()
+                            .orElseGet(
+                                    () -> putsInFlight.computeIfAbsent(id, shard -> chooseDisk()));
+        } catch (ShardException e) {
+            payload.release();
+            return CompletableFuture.failedFuture(e);
+        }
+        CompletableFuture<Void> done = disk.engine().put(id, payload, blake3);
+        return done.whenComplete((ok, failure) -> putsInFlight.remove(id, disk));
+    }
+
+    /** Deletes a shard from its disk. See {@link ShardEngine#delete}. */
+    public CompletableFuture<Void> delete(ShardId id) {
+        Optional<NodeDisk> disk;
+        try {
+            disk = lookUp(id).holderOrThrow();
+        } catch (ShardException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        NodeDisk putTarget = putsInFlight.get(id);
+        return disk.or(() -> Optional.ofNullable(putTarget))
+                .orElse(activeDisks().getFirst())
+                .engine()
+                .delete(id);
+    }
+
+    /** Reads a range of a shard from its disk. See {@link ShardEngine#read}. */
+    public ShardSlice read(ShardId id, int offset, int lengthBytes) {
+        return lookUp(id)
+                .holderOrThrow()
+                .orElse(activeDisks().getFirst()) // throws NOT_FOUND
+                .engine()
+                .read(id, offset, lengthBytes);
+    }
+
+    /** Looks up a shard on all disks. See {@link ShardEngine#stat}. */
+    @Override
+    public Optional<ShardStat> stat(ShardId id) {
+        return lookUp(id).holderOrThrow().flatMap(disk -> disk.engine().stat(id));
+    }
+
+    /**
+     * Verifies the block checksums, as the scrubber does, and the BLAKE3 hash of the entire shard.
+     */
+    @Override
+    public ShardStat verify(ShardId id) {
+        ShardStat stat =
+                stat(id).orElseThrow(() -> new ShardException(ShardFailure.NOT_FOUND, id + ""));
+        ByteBuf blocks = read(id, 0, stat.sizeBytes()).blocks();
+        try {
+            Blake3 hash = new Blake3();
+            for (ByteBuffer part : blocks.nioBuffers()) {
+                hash.update(part);
+            }
+            if (!hash.digest().equals(stat.blake3())) {
+                throw new ShardException(ShardFailure.CORRUPT, id + ": BLAKE3 mismatch");
+            }
+            return stat;
+        } finally {
+            blocks.release();
+        }
+    }
+
+    @Override
+    public ShardPage list(ShardRange range, int countMax) {
+        List<ShardPage.Entry> shards = new ArrayList<>();
+        AtomicBoolean more = new AtomicBoolean();
+        forEachAfter(
+                range.after(),
+                (id, stat) -> {
+                    boolean inside = range.contains(id);
+                    boolean capacity = shards.size() < countMax;
+                    if (inside && capacity) {
+                        shards.add(new ShardPage.Entry(id, stat));
+                    }
+                    more.set(inside && !capacity);
+                    return inside && capacity;
+                });
+        return new ShardPage(shards, more.get());
+    }
+
+    /**
+     * The result of looking up a shard on all disks.
+     *
+     * @param failure the error from a disk that could not be queried and may hold the shard
+     */
+    private record ShardLookup(Optional<NodeDisk> holder, @Nullable ShardException failure) {
+        /**
+         * Returns the disk that holds the shard, or empty if none does. Throws UNAVAILABLE if that
+         * is unknown.
+         */
+        Optional<NodeDisk> holderOrThrow() {
+            if (holder.isEmpty() && failure != null) {
+                throw failure;
+            }
+            return holder;
+        }
+    }
+
+    private ShardLookup lookUp(ShardId id) {
+        List<NodeDisk> active = activeDisks();
+        if (disks.size() == 1) {
+            return new ShardLookup(Optional.of(disks.getFirst()), null);
+        }
+        @Nullable ShardException failure = null;
+        for (NodeDisk disk : active) {
+            try {
+                if (disk.engine().stat(id).isPresent()) {
+                    return new ShardLookup(Optional.of(disk), null);
+                }
+            } catch (ShardException e) {
+                failure = e;
+            }
+        }
+        return new ShardLookup(Optional.empty(), failure);
+    }
+
+    /** Picks a random writable disk, weighted by free capacity. */
+    private NodeDisk chooseDisk() {
+        List<NodeDisk> open = new ArrayList<>();
+        long[] capacity = new long[disks.size()];
+        long total = 0;
+        for (NodeDisk disk : disks) {
+            if (!(disk.engine().health() instanceof EngineHealth.Failed)) {
+                capacity[open.size()] = disk.engine().availableBytes();
+                total += capacity[open.size()];
+                open.add(disk);
+            }
+        }
+        if (open.isEmpty()) {
+            throw new ShardException(ShardFailure.UNAVAILABLE, "every disk has failed");
+        }
+        long at = total == 0 ? 0 : ThreadLocalRandom.current().nextLong(total);
+        int index = 0;
+        while (index < open.size() - 1 && at >= capacity[index]) {
+            at -= capacity[index++];
+        }
+        return open.get(index);
+    }
+
+    private record Entry(ShardId id, ShardStat stat, NodeDisk disk) {}
+
+    /** Visits the shards of all disks in id order. See {@link ShardEngine#forEachAfter}. */
+    public void forEachAfter(Optional<ShardId> after, BiPredicate<ShardId, ShardStat> visitor) {
+        if (disks.size() == 1) {
+            disks.getFirst().engine().forEachAfter(after, visitor);
+            return;
+        }
+        PriorityQueue<Entry> heads =
+                new PriorityQueue<>(Comparator.comparing(Entry::id, ShardOrder.BY_ID));
+        for (NodeDisk disk : activeDisks()) {
+            next(disk, after).ifPresent(heads::add);
+        }
+        while (true) {
+            Entry head = heads.poll();
+            if (head == null || !visitor.test(head.id, head.stat)) {
+                return;
+            }
+            next(head.disk, Optional.of(head.id)).ifPresent(heads::add);
+        }
+    }
+
+    private static Optional<Entry> next(NodeDisk disk, Optional<ShardId> after) {
+        List<Entry> found = new ArrayList<>(1);
+        disk.engine()
+                .forEachAfter(
+                        after,
+                        (id, stat) -> {
+                            found.add(new Entry(id, stat, disk));
+                            return false;
+                        });
+        return found.stream().findFirst();
+    }
+
+    /** Returns whether the backlog of unpublished events is so large that puts must be rejected. */
+    boolean isSaturated() {
+        return activeDisks().stream().anyMatch(disk -> disk.publisher().isSaturated());
+    }
+
+    /** Returns the publisher for reports that do not belong to a specific disk. */
+    ShardPublisher publisher() {
+        return activeDisks().getFirst().publisher();
+    }
+
+    /** Returns the engines of the disks that were opened. */
+    public List<ShardEngine> engines() {
+        return disks.stream().map(NodeDisk::engine).toList();
+    }
+
+    /**
+     * Returns the combined health: failed if no disk is writable, degraded if any disk has a
+     * problem.
+     */
+    public EngineHealth health() {
+        List<String> reasons = new ArrayList<>(lost.stream().map(LostDisk::reason).toList());
+        int failed = 0;
+        // New shards go to the disks that have space, so one full disk does not degrade the node.
+        boolean hasSpace = availableBytes() > 0;
+        for (NodeDisk disk : disks) {
+            switch (disk.engine().health()) {
+                case EngineHealth.Healthy() -> {}
+                case EngineHealth.Degraded(String reason) -> {
+                    if (!hasSpace || !reason.startsWith(EngineHealth.FULL)) {
+                        reasons.add(describe(disk, reason));
+                    }
+                }
+                case EngineHealth.Failed(String reason) -> {
+                    failed++;
+                    reasons.add(describe(disk, reason));
+                }
+            }
+        }
+        if (reasons.isEmpty()) {
+            return new EngineHealth.Healthy();
+        }
+        String all = String.join("; ", reasons);
+        return failed == disks.size()
+                ? new EngineHealth.Failed(all)
+                : new EngineHealth.Degraded(all);
+    }
+
+    private long availableBytes() {
+        return activeDisks().stream().mapToLong(disk -> disk.engine().availableBytes()).sum();
+    }
+
+    private String describe(NodeDisk disk, String reason) {
+        return disks.size() + lost.size() == 1 ? reason : disk.directory() + ": " + reason;
+    }
+
+    /** Returns totals over all disks, with the highest latencies and the lowest scrub progress. */
+    public EngineReport report() {
+        return activeDisks().stream()
+                .map(disk -> disk.engine().report())
+                .reduce(EngineReport::plus)
+                .orElseThrow();
+    }
+
+    public long capacityBytes() {
+        return activeDisks().stream().mapToLong(disk -> disk.engine().capacityBytes()).sum();
+    }
+
+    /** Returns the size of all segments, including deleted shards that are not yet compacted. */
+    public long usedBytes() {
+        return activeDisks().stream().mapToLong(disk -> disk.engine().usedBytes()).sum();
+    }
+
+    @Override
+    public void close() {
+        disks.forEach(disk -> disk.publisher().close());
+        for (NodeDisk disk : disks) {
+            try {
+                disk.engine().close();
+            } catch (RuntimeException e) {
+                LOG.error("failed to close disk {}", disk.directory(), e);
+            }
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.cyxcloud.shardstore.node;
+
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * Manages the file that records a data directory's node id and a random disk id. Without this
+ * check, a directory mounted on the wrong node would serve shards that the event log locates
+ * elsewhere.
+ */
+final class NodeIdentity {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeIdentity.class);
+    private static final String FILE_NAME = "node-id";
+
+    private NodeIdentity() {}
+
+    /**
+     * Claims new directories for the node and checks that existing ones belong to it. Unreadable
+     * directories are only logged here; opening them fails later.
+     *
+     * @throws StorageDirectoryException if a directory belongs to another node, or two have the
+     *     same disk id
+     */
+    static void claim(List<Path> directories, NodeId id) {
+        Map<String, Path> seen = new HashMap<>();
+        for (Path directory : directories) {
+            try {
+                String disk = claim(directory, id);
+                Path before = seen.putIfAbsent(disk, directory);
+                if (before != null) {
+                    throw StorageDirectoryException.rejection(
+                            "directories "
+                                    + before
+                                    + " and "
+                                    + directory
+                                    + " are copies of one disk");
+                }
+            } catch (IOException e) {
+                LOG.warn("{} cannot be read: {}", directory, e.toString());
+            }
+        }
+    }
+
+    /** Claims one directory and returns its disk id, which is generated on first use. */
+    private static String claim(Path directory, NodeId id) throws IOException {
+        Path file = directory.resolve(FILE_NAME);
+        DurableFiles.createDirectories(directory);
+        if (!Files.exists(file)) {
+            return write(file, id);
+        }
+        List<String> lines = Files.readAllLines(file);
+        String owner = lines.isEmpty() ? "" : lines.getFirst().strip();
+        if (!owner.equals(id.value())) {
+            throw StorageDirectoryException.rejection(
+                    "directory " + directory + " belongs to node '" + owner + "', not to " + id);
+        }
+        return lines.size() > 1 ? lines.get(1).strip() : write(file, id);
+    }
+
+    private static String write(Path file, NodeId id) throws IOException {
+        String disk = UUID.randomUUID().toString();
+        DurableFiles.replace(file, id.value() + "\n" + disk + "\n");
+        return disk;
+    }
+}

@@ -1,0 +1,63 @@
+package io.cyxcloud.shardstore.node;
+
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.shardstore.engine.api.EngineConfig;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The configuration of one storage node.
+ *
+ * @param endpoint the listen and advertised address; unused if relays are configured
+ * @param relays relays in order of preference, for a node that cannot accept connections; if not
+ *     empty, the node does not listen
+ * @param dataDirs one directory per disk; created if missing and permanently bound to this node id
+ * @param tls the certificate must name {@code cyx://node/ID}
+ * @param engine limits of each disk's engine, including its capacity
+ * @param limits all other limits
+ */
+public record StorageNodeConfig(
+        NodeId id,
+        NodeLocation location,
+        NodeEndpoint endpoint,
+        List<NodeEndpoint> relays,
+        List<Path> dataDirs,
+        TlsFiles tls,
+        EngineConfig engine,
+        StorageNodeLimits limits) {
+    public StorageNodeConfig {
+        relays = List.copyOf(relays);
+        dataDirs = List.copyOf(dataDirs);
+        if (dataDirs.isEmpty()) {
+            throw new IllegalArgumentException("dataDirs: expected at least one");
+        }
+    }
+
+    /** Returns the endpoints that the node may advertise. It uses one at a time. */
+    List<NodeEndpoint> endpoints() {
+        return relays.isEmpty() ? List.of(endpoint) : relays;
+    }
+
+    /** Returns a configuration with one disk and the default limits. */
+    public static StorageNodeConfig of(
+            NodeId id,
+            NodeLocation location,
+            NodeEndpoint endpoint,
+            Path dataDir,
+            long capacityBytes,
+            TlsFiles tls) {
+        return new StorageNodeConfig(
+                id,
+                location,
+                endpoint,
+                List.of(),
+                List.of(dataDir),
+                tls,
+                EngineConfig.ofCapacity(capacityBytes),
+                StorageNodeLimits.standard());
+    }
+}

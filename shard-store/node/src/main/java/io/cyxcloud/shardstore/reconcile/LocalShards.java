@@ -1,0 +1,26 @@
+package io.cyxcloud.shardstore.reconcile;
+
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.shardstore.protocol.ShardPage;
+import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.shardstore.protocol.ShardStat;
+
+import java.util.Optional;
+
+/**
+ * A node's view of the shards on its own disks. Blocking and thread-safe. Methods throw {@link
+ * io.cyxcloud.shardstore.protocol.ShardException} if a disk does not respond.
+ */
+public interface LocalShards {
+    /** Returns the first page of shards in a range, in order. */
+    ShardPage list(ShardRange range, int countMax);
+
+    /** Returns a shard's size and hash, or empty if it is not stored. */
+    Optional<ShardStat> stat(ShardId shard);
+
+    /**
+     * Reads and verifies an entire shard. Throws CORRUPT on a checksum or hash mismatch and
+     * NOT_FOUND if it is absent.
+     */
+    ShardStat verify(ShardId shard);
+}

@@ -1,0 +1,123 @@
+package io.cyxcloud.shardstore.reconcile;
+
+import io.cyxcloud.events.query.HeldShard;
+import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.shardstore.protocol.ShardRange;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+
+/**
+ * Reads the metadata's records of one node's shards, individually or as a sorted scan. Thread-safe.
+ */
+public final class MetadataInventory {
+    /**
+     * Queries the metadata about the node. Calls block and reflect all events that the node
+     * published earlier.
+     */
+    public interface Source {
+        /** Returns the number of chunk partitions. */
+        int partitions();
+
+        /**
+         * Returns one page of a partition in {@link ShardRange#ORDER}.
+         *
+         * @param from the first chunk to include, or null to start at the beginning
+         */
+        HeldShardsResponse held(int partition, @Nullable ChunkId from, int chunksMax);
+    }
+
+    private static final int PAGE_CHUNKS = 500;
+
+    private final Source source;
+
+    public MetadataInventory(Source source) {
+        this.source = source;
+    }
+
+    /** Returns the metadata's record of one shard, if any. */
+    public Optional<HeldShard> find(ShardId shard) {
+        ChunkId chunk = shard.chunk();
+        int partition =
+                RecordKeys.partition(RecordKeys.ofStream(chunk.stream()), source.partitions());
+        return source.held(partition, chunk, 1).shards().stream()
+                .filter(held -> held.shard().equals(shard))
+                .findFirst();
+    }
+
+    /**
+     * Iterates over all shards in {@link ShardRange#ORDER}, buffering one page per partition. The
+     * iterator is not thread-safe.
+     */
+    public Iterator<HeldShard> all() {
+        List<PartitionCursor> partitions = new ArrayList<>();
+        for (int i = 0; i < source.partitions(); i++) {
+            partitions.add(new PartitionCursor(i));
+        }
+        return new MergingIterator(partitions);
+    }
+
+    private final class PartitionCursor {
+        private final int partition;
+        private final Queue<HeldShard> page = new ArrayDeque<>();
+        private @Nullable ChunkId next;
+        private boolean ended;
+
+        PartitionCursor(int partition) {
+            this.partition = partition;
+        }
+
+        Optional<HeldShard> poll() {
+            while (page.isEmpty() && !ended) {
+                HeldShardsResponse response = source.held(partition, next, PAGE_CHUNKS);
+                page.addAll(response.shards());
+                next = response.next();
+                ended = next == null;
+            }
+            return Optional.ofNullable(page.poll());
+        }
+    }
+
+    private record Head(HeldShard shard, PartitionCursor cursor) {}
+
+    private static final class MergingIterator implements Iterator<HeldShard> {
+        private final PriorityQueue<Head> heads =
+                new PriorityQueue<>(
+                        Comparator.comparing(head -> head.shard().shard(), ShardRange.ORDER));
+
+        MergingIterator(List<PartitionCursor> partitions) {
+            partitions.forEach(this::advance);
+        }
+
+        private void advance(PartitionCursor cursor) {
+            cursor.poll().ifPresent(shard -> heads.add(new Head(shard, cursor)));
+        }
+
+        @Override
+        public boolean hasNext() {
+            return !heads.isEmpty();
+        }
+
+        @Override
+        public HeldShard next() {
+            Head head = heads.poll();
+            if (head == null) {
+                throw new NoSuchElementException();
+            }
+            advance(head.cursor());
+            return head.shard();
+        }
+    }
+}

@@ -1,0 +1,250 @@
+package io.cyxcloud.shardstore.reconcile;
+
+import io.cyxcloud.events.chunk.ShardEvent;
+import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
+import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
+import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
+import io.cyxcloud.events.chunk.ShardState;
+import io.cyxcloud.events.query.HeldShard;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.shardstore.kafka.ShardEventSink;
+import io.cyxcloud.shardstore.protocol.ShardException;
+import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.cyxcloud.shardstore.reconcile.core.Difference;
+import io.cyxcloud.shardstore.reconcile.core.Difference.Absent;
+import io.cyxcloud.shardstore.reconcile.core.Difference.SizeMismatch;
+import io.cyxcloud.shardstore.reconcile.core.Difference.Uncounted;
+import io.cyxcloud.shardstore.reconcile.core.PairedInventories;
+import io.cyxcloud.shardstore.reconcile.core.ShardPair;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Compares a node's inventory with the metadata once. Each difference is rechecked, metadata first
+ * and then disk. If it persists, the round publishes ShardMissing for an absent shard or
+ * ShardStored for a present one. The folds then decide whether to repair or delete.
+ *
+ * <p>Shards unknown to the metadata are published last, because a shard that no placement names is
+ * eventually deleted. They are published only after a full scan has shown that most shards on the
+ * disks are known.
+ *
+ * <p>Puts and deletes continue during the round. After the log accepts an event, the round
+ * therefore checks the disk again and publishes a correction if it has changed. The node's
+ * publisher emits any later change after that, so the last event in the log always matches the
+ * disk.
+ *
+ * <p>Not thread-safe. The thread reads the disks and must not be interrupted.
+ */
+final class ReconcileRound {
+    /** The reporter name in events published by a round. */
+    private static final String REPORTER = "inventory";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReconcileRound.class);
+    private static final int RECHECK_BATCH_SIZE = 500;
+    private static final int THROTTLE_BATCH_SIZE = 1_000;
+
+    /** A shard that keeps changing for this many attempts is left for the next round. */
+    private static final int PUBLISH_ATTEMPTS_MAX = 5;
+
+    /** Minimum number of unknown shards at which a majority of them indicates a foreign log. */
+    static final int UNKNOWN_COUNT_MIN = 20;
+
+    /** The counters of one round. */
+    record Outcome(long compared, int differing, int missingPublished, int storedPublished) {}
+
+    private final NodeId self;
+    private final LocalShards disks;
+    private final MetadataInventory metadata;
+    private final ShardEventSink eventSink;
+    private final InstantSource clock;
+    private final ReconcileLimits limits;
+    private final ReconcileSleeper sleeper;
+    private long compared;
+    private long onDisk;
+    private long known;
+    private long unknownCount;
+
+    /** Set only after the first full scan. */
+    private boolean includeUnknown;
+
+    private int differing;
+    private int missingPublished;
+    private int storedPublished;
+
+    ReconcileRound(
+            NodeId self,
+            LocalShards disks,
+            MetadataInventory metadata,
+            ShardEventSink eventSink,
+            InstantSource clock,
+            ReconcileLimits limits,
+            ReconcileSleeper sleeper) {
+        this.self = self;
+        this.disks = disks;
+        this.metadata = metadata;
+        this.eventSink = eventSink;
+        this.clock = clock;
+        this.limits = limits;
+        this.sleeper = sleeper;
+    }
+
+    /**
+     * Runs the round. Call once.
+     *
+     * @throws ForeignLogException if the metadata knows few of the shards on the disks; no unknown
+     *     shard has been published
+     */
+    Outcome run() {
+        scan(pair -> {
+            count(pair);
+            return !isUnknown(pair);
+        });
+        if (isForeign()) {
+            throw new ForeignLogException(unknownCount, onDisk);
+        }
+        if (unknownCount > 0) {
+            includeUnknown = true;
+            scan(ReconcileRound::isUnknown);
+        }
+        return new Outcome(compared, differing, missingPublished, storedPublished);
+    }
+
+    private static boolean isUnknown(ShardPair pair) {
+        return pair.onDisk() != null && pair.known() == null;
+    }
+
+    private boolean isForeign() {
+        boolean most = unknownCount >= UNKNOWN_COUNT_MIN && unknownCount * 2 > onDisk;
+        return most || (known == 0 && onDisk > 0);
+    }
+
+    /** Scans both inventories and rechecks the differing pairs that match the filter. */
+    private void scan(Predicate<ShardPair> filter) {
+        PairedInventories pairs =
+                new PairedInventories(
+                        new InventoryIterator(disks::list, ShardRange.all()), metadata.all());
+        List<ShardId> candidates = new ArrayList<>();
+        for (long scanned = 1; pairs.hasNext(); scanned++) {
+            ShardPair pair = pairs.next();
+            if (filter.test(pair) && pair.difference().isPresent()) {
+                candidates.add(pair.shard());
+            }
+            if (scanned % THROTTLE_BATCH_SIZE == 0) {
+                sleeper.await(
+                        Duration.ofMillis(
+                                1_000L * THROTTLE_BATCH_SIZE / limits.shardsPerSecondMax()));
+            }
+            if (candidates.size() >= RECHECK_BATCH_SIZE) {
+                recheck(candidates);
+                candidates.clear();
+            }
+        }
+        recheck(candidates);
+    }
+
+    private void count(ShardPair pair) {
+        compared++;
+        onDisk += pair.onDisk() != null ? 1 : 0;
+        known += pair.known() != null ? 1 : 0;
+        unknownCount += isUnknown(pair) ? 1 : 0;
+    }
+
+    private void recheck(List<ShardId> candidates) {
+        if (candidates.isEmpty()) {
+            return;
+        }
+        sleeper.await(limits.settleTime());
+        for (ShardId shard : candidates) {
+            sleeper.await(Duration.ZERO);
+            try {
+                recheck(shard);
+            } catch (ShardException e) {
+                LOG.info("node {}: skipped reconciling {}: {}", self, shard, e.getMessage());
+            }
+        }
+    }
+
+    private void recheck(ShardId shard) {
+        Optional<HeldShard> recorded = metadata.find(shard);
+        ShardPair pair =
+                new ShardPair(shard, disks.stat(shard).orElse(null), recorded.orElse(null));
+        Optional<Difference> difference = pair.difference();
+        if (difference.isEmpty() || (isUnknown(pair) && !includeUnknown)) {
+            return;
+        }
+        if (isConfirmedCorrupt(difference.get())) {
+            return;
+        }
+        differing++;
+        switch (difference.get()) {
+            case Absent _, Uncounted _ -> publishDiskState(shard);
+            case SizeMismatch misfit -> {
+                if (misfit.counted()) {
+                    String detail =
+                            misfit.onDisk().sizeBytes() + " bytes, expected " + misfit.sizeBytes();
+                    publish(new ShardCorrupt(shard, self, REPORTER, detail, clock.millis()));
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns whether a shard recorded as gone is corrupt on disk, in which case disk and metadata
+     * agree that it is unusable.
+     */
+    private boolean isConfirmedCorrupt(Difference difference) {
+        return difference instanceof Uncounted uncounted
+                && uncounted.recordedState() == ShardState.GONE
+                && !isIntact(uncounted.shard());
+    }
+
+    private boolean isIntact(ShardId shard) {
+        try {
+            var _ = disks.verify(shard);
+            return true;
+        } catch (ShardException e) {
+            if (e.failure() == ShardFailure.CORRUPT || e.failure() == ShardFailure.NOT_FOUND) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Publishes the shard's state on disk, repeating until the state is unchanged after the log
+     * accepts the event.
+     */
+    private void publishDiskState(ShardId shard) {
+        for (int attempt = 0; attempt < PUBLISH_ATTEMPTS_MAX; attempt++) {
+            Optional<ShardStat> published = disks.stat(shard);
+            if (published.isPresent()) {
+                ShardStat stat = published.get();
+                publish(
+                        new ShardStored(
+                                shard, self, stat.sizeBytes(), stat.blake3(), clock.millis()));
+                storedPublished++;
+            } else {
+                publish(new ShardMissing(shard, self, REPORTER, clock.millis()));
+                missingPublished++;
+            }
+            if (disks.stat(shard).isPresent() == published.isPresent()) {
+                return;
+            }
+        }
+    }
+
+    private void publish(ShardEvent event) {
+        var _ = eventSink.publish(event).join();
+    }
+}

@@ -1,0 +1,126 @@
+package io.cyxcloud.shardstore.reconcile;
+
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.shardstore.kafka.ShardEventSink;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Periodically reconciles a node's inventory with the metadata on a dedicated thread, starting some
+ * time after node startup. A failed round is not retried before the next scheduled one.
+ */
+public final class Reconciliation implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Reconciliation.class);
+
+    /** A round may wait up to ten seconds each for the event log and the metadata. */
+    private static final Duration CLOSE_MAX = Duration.ofSeconds(25);
+
+    private final NodeId self;
+    private final LocalShards disks;
+    private final MetadataInventory known;
+    private final ShardEventSink eventSink;
+    private final ReconcileLimits limits;
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private final Thread thread;
+
+    /**
+     * Starts the reconciliation thread.
+     *
+     * @param eventSink the same sink that receives the node's other events
+     */
+    public Reconciliation(
+            NodeId self,
+            LocalShards disks,
+            MetadataInventory known,
+            ShardEventSink eventSink,
+            ReconcileLimits limits) {
+        this.self = self;
+        this.disks = disks;
+        this.known = known;
+        this.eventSink = eventSink;
+        this.limits = limits;
+        this.thread = Thread.ofVirtual().name("reconciliation-" + self).start(this::run);
+    }
+
+    private void run() {
+        try {
+            await(jittered(limits.initialDelay().multipliedBy(3).dividedBy(4), 3));
+            while (true) {
+                round();
+                await(jittered(limits.interval(), 4));
+            }
+        } catch (ReconcileSleeper.StoppedException e) {
+            LOG.debug("node {}: reconciliation stopped", self);
+        }
+    }
+
+    private void round() {
+        try {
+            ReconcileRound.Outcome done =
+                    new ReconcileRound(
+                                    self,
+                                    disks,
+                                    known,
+                                    eventSink,
+                                    InstantSource.system(),
+                                    limits,
+                                    this::await)
+                            .run();
+            if (done.differing() > 0) {
+                LOG.warn(
+                        "node {}: reconciliation found differences between disks and metadata: {}",
+                        self,
+                        done);
+            } else {
+                LOG.info("node {}: disks and metadata agree: {}", self, done);
+            }
+        } catch (ReconcileSleeper.StoppedException e) {
+            throw e;
+        } catch (ForeignLogException e) {
+            LOG.error(
+                    "node {}: {}; not publishing them. Check that the node is using its own"
+                        + " cluster's event log",
+                    self,
+                    e.getMessage());
+        } catch (RuntimeException e) {
+            LOG.warn("node {}: reconciliation failed: {}", self, e.toString());
+        }
+    }
+
+    /** Adds random jitter of up to plus or minus {@code mean / parts}. */
+    private static Duration jittered(Duration mean, int parts) {
+        double factor = 1 + ThreadLocalRandom.current().nextDouble(-1, 1) / parts;
+        return Duration.ofMillis((long) (mean.toMillis() * factor));
+    }
+
+    private void await(Duration pause) {
+        try {
+            if (closing.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new ReconcileSleeper.StoppedException();
+            }
+        } catch (InterruptedException e) {
+            throw new ReconcileSleeper.StoppedException();
+        }
+    }
+
+    /**
+     * Stops after the current shard. Does not interrupt the thread, which would close file channels
+     * shared with other readers.
+     */
+    @Override
+    public void close() {
+        closing.countDown();
+        try {
+            var _ = thread.join(CLOSE_MAX);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

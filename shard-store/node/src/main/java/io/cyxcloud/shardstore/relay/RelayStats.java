@@ -1,0 +1,28 @@
+package io.cyxcloud.shardstore.relay;
+
+import java.util.Map;
+
+/**
+ * A relay's gauges and its counters since startup.
+ *
+ * @param nodeCount currently registered nodes
+ * @param connectionCount client connections that are joined to a node or waiting for one
+ * @param bytesToNodes bytes forwarded to nodes
+ * @param bytesFromNodes bytes forwarded to clients
+ * @param rejected rejected connections by reason
+ */
+public record RelayStats(
+        int nodeCount,
+        int connectionCount,
+        long bytesToNodes,
+        long bytesFromNodes,
+        Map<RelayRejection, Long> rejected) {
+    public RelayStats {
+        rejected = Map.copyOf(rejected);
+    }
+
+    /** Returns the number of connections rejected for the given reason. */
+    public long rejected(RelayRejection reason) {
+        return rejected.getOrDefault(reason, 0L);
+    }
+}
