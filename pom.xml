@@ -14,6 +14,7 @@
 
   <modules>
     <module>events</module>
+    <module>infra/testkit/base</module>
     <module>shard-store/client</module>
     <module>shard-store/node</module>
     <module>ingest</module>
@@ -73,6 +74,7 @@
       <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><version>24.0.0</version></dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>1.68.0</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>events</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-base</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>ingest</artifactId><version>${project.version}</version></dependency>

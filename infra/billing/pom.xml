@@ -12,6 +12,7 @@
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>server</artifactId></dependency>
     <dependency><groupId>software.sava</groupId><artifactId>sava-core</artifactId></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-base</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

@@ -24,6 +24,8 @@ import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.ShardClientConfig;
 import io.cyxcloud.shardstore.protocol.NetThreads;
+import io.cyxcloud.testkit.Seeds;
+import io.cyxcloud.testkit.TestAuthority;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,8 +51,7 @@ class DataPathNetworkTest {
                     new ChunkSizing.Fixed(1 << 20), 16 << 10, 32L << 20, 3, 2, 10_000, 20, 1_000);
 
     @TempDir private Path directory;
-    private final long seed = Long.getLong("seed", System.nanoTime());
-    private final Random random = new Random(seed);
+    private final Random random = new Random(Seeds.next());
     private final List<RealNode> nodes = new ArrayList<>();
     private NetThreads threads;
     private ShardClient client;
@@ -60,8 +61,7 @@ class DataPathNetworkTest {
 
     @BeforeEach
     void open() throws IOException {
-        System.out.println("seed " + seed);
-        TestCertificates certificates = new TestCertificates(directory);
+        TestAuthority certificates = new TestAuthority(directory);
         threads = new NetThreads(2, "test-net");
         List<NodeInfo> infos = new ArrayList<>();
         for (int i = 0; i < 6; i++) {

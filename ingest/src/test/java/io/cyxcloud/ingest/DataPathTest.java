@@ -39,6 +39,7 @@ import io.cyxcloud.ingest.keys.ClientKey;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyChoice;
 import io.cyxcloud.ingest.read.LabelReader.LabelledChunk;
+import io.cyxcloud.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
 
 import org.junit.jupiter.api.AfterEach;
@@ -71,15 +72,13 @@ class DataPathTest {
                     new ChunkSizing.Fixed(LARGE_CHUNK), 16 << 10, 64L << 20, 3, 2, 10_000, 20, 100);
 
     @TempDir private Path directory;
-    private final long seed = Long.getLong("seed", System.nanoTime());
-    private final Random random = new Random(seed);
+    private final Random random = new Random(Seeds.next());
     private SimulatedCluster cluster = new SimulatedCluster(14, random);
     private IngestConfig config = CONFIG;
     private DataPath path;
 
     @BeforeEach
     void open() throws IOException {
-        System.out.println("seed " + seed);
         use(cluster, CONFIG);
     }
 

@@ -19,6 +19,7 @@ import io.cyxcloud.ingest.api.ShardRebuilder.Outcome.Rebuilt;
 import io.cyxcloud.ingest.core.ChunkSizing;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
 
 import org.junit.jupiter.api.AfterEach;
@@ -50,14 +51,13 @@ class LocalClassTest {
                     new ChunkSizing.Fixed(1 << 20), 16 << 10, 16L << 20, 3, 2, 500, 200, 1_000);
 
     @TempDir private Path directory;
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final SimulatedCluster cluster = new SimulatedCluster(SHARDS + 1, new Random(seed));
     private final byte[] body = new byte[LENGTH];
     private DataPath path;
 
     @BeforeEach
     void open() throws IOException {
-        System.out.println("-Dseed=" + seed);
         new Random(seed).nextBytes(body);
         path =
                 new DataPath(

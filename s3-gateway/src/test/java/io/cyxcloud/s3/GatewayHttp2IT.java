@@ -13,7 +13,8 @@ import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
-import io.cyxcloud.s3.http.PemPair;
+import io.cyxcloud.testkit.PemPair;
+import io.cyxcloud.testkit.TestAuthority;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,10 +65,11 @@ class GatewayHttp2IT {
     @BeforeEach
     void start() throws Exception {
         new Random(6).nextBytes(body);
-        PemPair pair = PemPair.make(directory, "EC");
+        PemPair pair = new TestAuthority(directory).issueEndpoint("EC");
         gateway =
                 S3Gateway.start(
-                        GatewayConfig.of("127.0.0.1", 0, ROOT).withTls(pair.write(directory)),
+                        GatewayConfig.of("127.0.0.1", 0, ROOT)
+                                .withTls(pair.write(directory, GatewayConfig.Tls::new)),
                         metadata,
                         streams,
                         streams,

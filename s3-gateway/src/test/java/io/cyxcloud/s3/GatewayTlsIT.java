@@ -9,7 +9,8 @@ import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
-import io.cyxcloud.s3.http.PemPair;
+import io.cyxcloud.testkit.PemPair;
+import io.cyxcloud.testkit.TestAuthority;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,8 +59,8 @@ class GatewayTlsIT {
 
     @BeforeEach
     void start() throws Exception {
-        first = PemPair.make(directory, "EC");
-        gateway = gateway(first.write(directory));
+        first = new TestAuthority(directory).issueEndpoint("EC");
+        gateway = gateway(first.write(directory, GatewayConfig.Tls::new));
     }
 
     @AfterEach
@@ -143,10 +144,10 @@ class GatewayTlsIT {
     @Test
     @Timeout(30)
     void reloadsCertificateWithoutDroppingConnections() throws Exception {
-        PemPair second = PemPair.make(directory, "RSA");
+        PemPair second = new TestAuthority(directory).issueEndpoint("RSA");
         try (SSLSocket before = connect(first.certificate())) {
             assertThat(statusOfGet(before)).isEqualTo(403);
-            second.write(directory);
+            second.write(directory, GatewayConfig.Tls::new);
             X509Certificate shown = first.certificate();
             while (shown.equals(first.certificate())) { // bounded by the test timeout
                 try (SSLSocket after = connect(first.certificate(), second.certificate())) {
@@ -205,7 +206,10 @@ class GatewayTlsIT {
     void failsToStartWithMismatchedKey() throws Exception {
         Path elsewhere = directory.resolve("kek.d");
         Files.createDirectory(elsewhere);
-        GatewayConfig.Tls good = PemPair.make(directory, "EC").write(elsewhere);
+        GatewayConfig.Tls good =
+                new TestAuthority(directory)
+                        .issueEndpoint("EC")
+                        .write(elsewhere, GatewayConfig.Tls::new);
         GatewayConfig.Tls mixed =
                 new GatewayConfig.Tls(good.certificate(), directory.resolve("endpoint.key"));
         assertThatThrownBy(() -> gateway(mixed))

@@ -13,6 +13,7 @@ import io.cyxcloud.s3.auth.core.SigningScope;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.IsoTime;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -231,9 +232,7 @@ class PostObjectIT {
     @Test
     void storesFileAboveInlineLimit() throws Exception {
         byte[] file = new byte[3_000_001];
-        long seed = System.nanoTime();
-        System.out.println("PostObjectIT seed " + seed);
-        new Random(seed).nextBytes(file);
+        new Random(Seeds.next()).nextBytes(file);
         byte[] decoy = ("\r\n--" + BOUNDARY.substring(1)).getBytes(UTF_8);
         System.arraycopy(decoy, 0, file, 70_000, decoy.length);
         HttpResponse<String> response =
@@ -338,7 +337,7 @@ class PostObjectIT {
                         signed(
                                 Map.of("key", "k", "x-amz-meta-a", "1\nSet-Cookie: b"),
                                 "[\"starts-with\", \"$key\", \"\"], [\"starts-with\","
-                                    + " \"$x-amz-meta-a\", \"\"]"),
+                                        + " \"$x-amz-meta-a\", \"\"]"),
                         file),
                 400,
                 "InvalidArgument");

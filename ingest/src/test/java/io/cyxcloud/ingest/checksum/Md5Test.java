@@ -3,6 +3,7 @@ package io.cyxcloud.ingest.checksum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.ingest.checksum.core.Md5Lanes;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -21,13 +22,9 @@ import java.util.concurrent.TimeoutException;
 
 class Md5Test {
     private static final int TIMEOUT_S = 60;
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final Random random = new Random(seed);
     private final Md5Group group = new Md5Group(Md5Lanes.MESSAGES_MAX);
-
-    Md5Test() {
-        System.out.println("-Dseed=" + seed);
-    }
 
     @Test
     void hashesSingleMessage() {

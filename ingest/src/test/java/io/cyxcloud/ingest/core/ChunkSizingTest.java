@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.value.ChunkSizes;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,7 +82,7 @@ class ChunkSizingTest {
 
     @Test
     void startsAndIndexesAgreeWithTheSumOfSizes() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seeds.next();
         SplittableRandom random = new SplittableRandom(seed);
         for (int round = 0; round < 50; round++) {
             int first = (int) (KIB * random.nextInt(1, 1 << 10));

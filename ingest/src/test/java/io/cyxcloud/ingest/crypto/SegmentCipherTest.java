@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -35,9 +36,7 @@ class SegmentCipherTest {
 
     @Test
     void roundTripsSegments() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("seed " + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seeds.next());
         for (int size : new int[] {0, 1, 15, 16, 17, 65_536, random.nextInt(65_536)}) {
             byte[] plain = new byte[size];
             random.nextBytes(plain);

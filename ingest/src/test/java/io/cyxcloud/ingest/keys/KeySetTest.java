@@ -8,6 +8,7 @@ import io.cyxcloud.ingest.crypto.DataKey;
 import io.cyxcloud.ingest.crypto.KeyProvider;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.error.IngestException.Kind;
+import io.cyxcloud.testkit.Seeds;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
@@ -154,9 +155,7 @@ class KeySetTest {
         WrappedKey named = wrap(FileKeyProvider.open(file).named("k", "context"));
         List<String> shares =
                 new java.util.ArrayList<>(KeyShares.split(KeyFile.read(file, null), 5, 3));
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("KeySetTest seed " + seed);
-        Collections.shuffle(shares, new Random(seed));
+        Collections.shuffle(shares, new Random(Seeds.next()));
         Path again = directory.resolve("again");
         KeyFile.restore(again, KeyShares.join(shares.subList(0, 3)), null);
         FileKeyProvider recovered = FileKeyProvider.open(again);

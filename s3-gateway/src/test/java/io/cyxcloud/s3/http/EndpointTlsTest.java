@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.testkit.PemPair;
+import io.cyxcloud.testkit.TestAuthority;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.ServerSSLOptions;
 
@@ -28,9 +30,9 @@ class EndpointTlsTest {
 
     @Test
     void reloadsOnlyValidCertificatePairs() throws Exception {
-        PemPair first = PemPair.make(directory, "EC");
-        PemPair second = PemPair.make(directory, "RSA");
-        GatewayConfig.Tls files = first.write(directory);
+        PemPair first = new TestAuthority(directory).issueEndpoint("EC");
+        PemPair second = new TestAuthority(directory).issueEndpoint("RSA");
+        GatewayConfig.Tls files = first.write(directory, GatewayConfig.Tls::new);
         EndpointTls tls = new EndpointTls(vertx, files);
         List<ServerSSLOptions> applied = new ArrayList<>();
         tls.poll(applied::add);
@@ -54,9 +56,9 @@ class EndpointTlsTest {
 
     @Test
     void reportsWhyFilesAreUnusable() throws Exception {
-        PemPair pair = PemPair.make(directory, "EC");
-        PemPair other = PemPair.make(directory, "EC");
-        GatewayConfig.Tls files = pair.write(directory);
+        PemPair pair = new TestAuthority(directory).issueEndpoint("EC");
+        PemPair other = new TestAuthority(directory).issueEndpoint("EC");
+        GatewayConfig.Tls files = pair.write(directory, GatewayConfig.Tls::new);
         PemPair.replace(files.key(), other.keyPem());
         assertRejected(files, "is not the key of the first certificate");
         PemPair.replace(files.key(), pair.chainPem());

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cyxcloud.ingest.api.BodySource;
 import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -62,9 +63,7 @@ class FormDataTest {
 
     @Test
     void readsSamePartsForAnyFragmentation() throws IOException {
-        long seed = System.nanoTime();
-        System.out.println("FormDataTest seed " + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seeds.next());
         for (int round = 0; round < 150; round++) {
             ByteArrayOutputStream wire = new ByteArrayOutputStream();
             List<byte[]> parts = new ArrayList<>();

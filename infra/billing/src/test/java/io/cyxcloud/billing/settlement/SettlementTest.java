@@ -8,6 +8,7 @@ import io.cyxcloud.events.settlement.SettlementEvent.PayoutPlanned;
 import io.cyxcloud.events.settlement.Transfer;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -84,7 +85,7 @@ class SettlementTest {
         }
     }
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final Random random = new Random(seed);
     private final Signer payer = Signer.createFromPrivateKey(bytes());
     private final List<List<Transfer>> batches =

@@ -2,6 +2,8 @@ package io.cyxcloud.ingest.checksum.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.testkit.Seeds;
+
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
@@ -14,12 +16,8 @@ class Crc64NvmeTest {
         0, 1, 7, 8, 9, 63, 64, 65, 1739, 1740, 1741, 8191, 8192, 8193, 18_123, 18_124, 18_125,
         65_536
     };
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final Random random = new Random(seed);
-
-    Crc64NvmeTest() {
-        System.out.println("-Dseed=" + seed);
-    }
 
     @Test
     void matchesCatalogueCheckValue() {

@@ -2,6 +2,8 @@ package io.cyxcloud.ingest.checksum.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.testkit.Seeds;
+
 import org.junit.jupiter.api.Test;
 
 import java.security.MessageDigest;
@@ -13,12 +15,8 @@ import java.util.Random;
 /** Verifies that scalar and vectorized hashing match the JDK's digests. */
 class Md5LanesTest {
     private static final int STEP = Md5State.BLOCK_SIZE_BYTES;
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final Random random = new Random(seed);
-
-    Md5LanesTest() {
-        System.out.println("-Dseed=" + seed);
-    }
 
     @Test
     void padsMessagesOfAnyLength() {

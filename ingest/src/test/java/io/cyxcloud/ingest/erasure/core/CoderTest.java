@@ -3,6 +3,7 @@ package io.cyxcloud.ingest.erasure.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.ingest.erasure.Coders;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -20,12 +21,8 @@ class CoderTest {
     private static final int[] LENGTHS = {
         0, 1, 15, 16, 31, 63, 64, 65, 127, 128, 129, 191, 255, 256, 257, 1023, 4096, 65_535, 65_537
     };
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final Random random = new Random(seed);
-
-    CoderTest() {
-        System.out.println("-Dseed=" + seed);
-    }
 
     @Test
     void everyCoderMatchesScalarCoder() {
@@ -66,7 +63,7 @@ class CoderTest {
                 assertThat(actual[row].mismatch(expected[row]))
                         .as(
                                 "seed %d, %s: %d x %d, length %d, offset %d, kind %d, accumulate"
-                                    + " %s",
+                                        + " %s",
                                 seed, coder.name(), rows, columns, length, offset, kind, accumulate)
                         .isEqualTo(-1);
             }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.value.LocalGroups;
 import io.cyxcloud.ingest.erasure.Coders;
+import io.cyxcloud.testkit.Seeds;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -23,12 +24,7 @@ class LocalReconstructionTest {
     private static final int TOTAL = 16;
     private static final int LOSSES_MAX = 4;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
-    private final Random random = new Random(seed);
-
-    LocalReconstructionTest() {
-        System.out.println("-Dseed=" + seed);
-    }
+    private final Random random = new Random(Seeds.next());
 
     /** Computes the parity of one row of bytes bit by bit, directly from the definition. */
     private static byte[] parity(byte[] data) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.cyxcloud.ingest.erasure.Coders;
+import io.cyxcloud.testkit.Seeds;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -32,12 +33,7 @@ import java.util.stream.IntStream;
  * codes, and random patterns of large codes.
  */
 class ReedSolomonTest {
-    private final long seed = Long.getLong("seed", System.nanoTime());
-    private final Random random = new Random(seed);
-
-    ReedSolomonTest() {
-        System.out.println("-Dseed=" + seed);
-    }
+    private final Random random = new Random(Seeds.next());
 
     @Test
     void parityMatchesBackblaze() throws IOException, NoSuchAlgorithmException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cyxcloud.events.trace.TraceContext;
+import io.cyxcloud.testkit.Seeds;
 import io.vertx.core.buffer.Buffer;
 
 import org.junit.jupiter.api.Test;
@@ -24,9 +25,7 @@ class QueryFramesTest {
 
     @Test
     void framesRoundTripUnderAnyFragmentation() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("QueryFramesTest seed: " + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seeds.next());
         Buffer all = Buffer.buffer();
         List<String> sent = new ArrayList<>();
         for (int i = 0; i < 500; i++) {

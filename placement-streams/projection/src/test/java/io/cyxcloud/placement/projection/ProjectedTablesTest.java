@@ -7,6 +7,7 @@ import io.cyxcloud.events.query.ListedVersion;
 import io.cyxcloud.events.query.VersionsQuery;
 import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.testkit.Seeds;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -30,7 +31,7 @@ import java.util.function.UnaryOperator;
 class ProjectedTablesTest {
     private static EmbeddedPostgres postgres;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final Random random = new Random(seed);
 
     @BeforeAll

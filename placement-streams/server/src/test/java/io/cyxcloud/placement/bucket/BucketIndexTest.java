@@ -11,6 +11,7 @@ import io.cyxcloud.placement.model.MapStore;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
+import io.cyxcloud.testkit.Seeds;
 
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
@@ -44,9 +45,7 @@ class BucketIndexTest {
 
     @Test
     void pagesMatchTheModelWithAndWithoutAnIndex() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("BucketIndexTest: -Dseed=" + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seeds.next());
         TreeMap<String, String> model = new TreeMap<>();
         for (int step = 0; step < 3_000; step++) {
             String name = "a" + word(random);

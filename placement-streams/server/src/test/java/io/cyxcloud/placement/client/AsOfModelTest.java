@@ -24,6 +24,7 @@ import io.cyxcloud.placement.api.OutOfHistoryException;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.model.SimulatedPlacement;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.testkit.Seeds;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,7 @@ class AsOfModelTest {
     private static final int QUERIES = 800;
     private static final int KEYS = 12;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final Random random = new Random(seed);
     private final NavigableMap<Long, Map<String, ObjectVersion>> history = new TreeMap<>();
     private final List<VersionName> names = new ArrayList<>();

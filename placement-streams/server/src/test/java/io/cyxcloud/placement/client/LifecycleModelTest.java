@@ -34,6 +34,7 @@ import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.model.SimulatedPlacement;
 import io.cyxcloud.placement.object.LifecycleScan;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.testkit.Seeds;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,7 @@ class LifecycleModelTest {
     private static final int SCANS_MAX = 12;
     private static final List<String> KEYS = List.of("a", "a/1", "a/2", "b", "b/1", "z\0");
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final Random random = new Random(seed);
     private final SimulatedPlacement placement = new SimulatedPlacement(PARTITIONS);
     private final RoutedMetadata metadata =

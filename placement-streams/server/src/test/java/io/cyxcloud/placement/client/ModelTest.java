@@ -43,6 +43,7 @@ import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.model.SimulatedPlacement;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.testkit.Seeds;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,7 @@ class ModelTest {
         "a", "b", "a/", "b/", "ä", "\uD83D\uDE00", "\uFFFD", "\0", "z", " "
     };
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final Random random = new Random(seed);
     private final SimulatedPlacement placement = new SimulatedPlacement(3);
     private final RoutedMetadata metadata =

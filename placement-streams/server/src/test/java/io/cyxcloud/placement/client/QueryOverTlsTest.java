@@ -26,6 +26,7 @@ import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.client.routing.HttpRoute;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.query.QueryServer;
+import io.cyxcloud.testkit.TestAuthority;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

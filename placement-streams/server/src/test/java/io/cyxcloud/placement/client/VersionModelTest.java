@@ -53,6 +53,7 @@ import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.model.SimulatedPlacement;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.testkit.Seeds;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -75,7 +76,7 @@ class VersionModelTest {
     private static final List<String> KEYS =
             List.of("hot", "a", "a/1", "a/2", "a/b/1", "a\0", "b/ä", "b/\uD83D\uDE00", "z");
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final Random random = new Random(seed);
     private final SimulatedPlacement placement = new SimulatedPlacement(3);
     private final RoutedMetadata metadata =

@@ -43,6 +43,7 @@ import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
+import io.cyxcloud.testkit.Seeds;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -152,7 +153,7 @@ class GarbageModelTest {
 
     @Test
     void deletesAllGarbageAndNoReferencedStream() {
-        seed = Long.getLong("seed", System.nanoTime());
+        seed = Seeds.next();
         for (int round = 0; round < ROUNDS; round++) {
             random = new Random(seed + round);
             run(round);

@@ -28,6 +28,7 @@ import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.core.Decision;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
+import io.cyxcloud.testkit.Seeds;
 
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
@@ -45,7 +46,7 @@ import java.util.TreeMap;
 class IdentityModelTest {
     private static final int COMMANDS = 20_000;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final RandomIdentities commands = new RandomIdentities(new Random(seed));
     private final Random random = new Random(seed + 1);
     private final MapStore store = new MapStore();

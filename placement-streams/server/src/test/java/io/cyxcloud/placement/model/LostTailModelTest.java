@@ -16,6 +16,7 @@ import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -34,7 +35,7 @@ import java.util.Random;
  */
 class LostTailModelTest {
     private static final int ROUNDS = 40;
-    private static final long SEED = Long.getLong("seed", System.nanoTime());
+    private static final long SEED = Seeds.next();
     private static final GarbageLimits GARBAGE = GarbageLimits.of(100_000, 1_000_000);
     private static final FoldLimits LIMITS =
             new FoldLimits(MembershipLimits.DEFAULT, GARBAGE, 1, 1, _ -> {});
@@ -49,9 +50,7 @@ class LostTailModelTest {
 
     @BeforeEach
     void seed(RepetitionInfo round) {
-        if (round.getCurrentRepetition() == 1) {
-            System.out.println("LostTailModelTest: -Dseed=" + SEED);
-        }
+        if (round.getCurrentRepetition() == 1) {}
         random = new Random(SEED + round.getCurrentRepetition());
     }
 

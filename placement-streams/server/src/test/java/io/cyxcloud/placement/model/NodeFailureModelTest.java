@@ -45,6 +45,7 @@ import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -205,7 +206,7 @@ class NodeFailureModelTest {
 
     @Test
     void latestEventOfEachChunkMatchesModel() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seeds.next();
         for (int round = 0; round < ROUNDS; round++) {
             random = new Random(seed + round);
             run("-Dseed=" + seed + " round " + round);
@@ -287,7 +288,7 @@ class NodeFailureModelTest {
                     event
                             instanceof
                             QuorumMissing; // may repeat if the placement arrived after the first
-                                           // alarm
+            // alarm
             assertThat(alarm || before.isEmpty() || !before.getLast().equals(event))
                     .as("%s: %s twice", hint, event)
                     .isTrue();

@@ -16,6 +16,7 @@ import io.cyxcloud.placement.object.core.ObjectFold;
 import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.runtime.core.Decision;
 import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +32,7 @@ class ReplayTest {
             AvroCodec.forEvents(ObjectCommand.class);
     private static final AvroCodec<ObjectEvent> EVENT = AvroCodec.forEvents(ObjectEvent.class);
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final RandomCommands commands = new RandomCommands(new Random(seed));
 
     @Test

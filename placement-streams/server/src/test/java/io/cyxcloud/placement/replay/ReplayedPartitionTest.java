@@ -32,6 +32,7 @@ import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
 import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
+import io.cyxcloud.testkit.Seeds;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.record.TimestampType;
@@ -76,7 +77,7 @@ class ReplayedPartitionTest {
             new FoldLimits(
                     MembershipLimits.DEFAULT, GarbageLimits.of(HORIZON_MS, 60_000), 1, 1, _ -> {});
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final Random random = new Random(seed);
     private final RandomCommands commands = new RandomCommands(random);
     private final RandomIdentities identities = new RandomIdentities(random);

@@ -32,6 +32,7 @@ import io.cyxcloud.placement.restore.PointInTimeRestore.Outcome;
 import io.cyxcloud.placement.restore.PointInTimeRestore.Progress;
 import io.cyxcloud.placement.restore.PointInTimeRestore.Step;
 import io.cyxcloud.placement.restore.core.RestoredVersions;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +49,7 @@ import java.util.function.BinaryOperator;
 /** Verifies that a point-in-time restore reproduces the earlier state after arbitrary changes. */
 class PointInTimeRestoreTest {
     private static final int KEYS = 40;
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final Random random = new Random(seed);
     private final SimulatedPlacement placement = new SimulatedPlacement(3);
     private final Metadata metadata =
@@ -84,7 +85,6 @@ class PointInTimeRestoreTest {
 
     @Test
     void restoresEarlierState() {
-        System.out.println("PointInTimeRestoreTest seed: " + seed);
         BucketRow bucket = bucket();
         for (int round = 0; round < 12; round++) {
             if (round == 6) {

@@ -3,6 +3,7 @@ package io.cyxcloud.placement.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.placement.model.MapStore;
+import io.cyxcloud.testkit.Seeds;
 
 import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.IntegerSerializer;
@@ -56,9 +57,8 @@ class CoalescingStoreTest {
 
     @Test
     void behavesLikePlainStoreAndFlushesOnCommit() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seeds.next();
         String hint = "-Dseed=" + seed;
-        System.out.println("CoalescingStoreTest " + hint);
         Random random = new Random(seed);
         MapStore model = new MapStore();
         for (int step = 0; step < 20_000; step++) {

@@ -3,6 +3,7 @@ package io.cyxcloud.placement.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.placement.model.MapStore;
+import io.cyxcloud.testkit.Seeds;
 
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ class DigestScanTest {
     private static final int ROUNDS = 200;
     private static final int KEYS = 60;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final Random random = new Random(seed);
 
     @Test

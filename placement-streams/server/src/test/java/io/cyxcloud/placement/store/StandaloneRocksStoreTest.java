@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.placement.model.MapStore;
+import io.cyxcloud.testkit.Seeds;
 
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.state.KeyValueIterator;
@@ -24,7 +25,7 @@ class StandaloneRocksStoreTest {
     /** Every second phase has no scans and writes more rows than the cache holds. */
     private static final int PHASE_OPERATIONS = 6_000;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final Random random = new Random(seed);
 
     @Test

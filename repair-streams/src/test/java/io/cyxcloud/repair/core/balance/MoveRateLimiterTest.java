@@ -8,6 +8,7 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +36,7 @@ class MoveRateLimiterTest {
      */
     @Test
     void busyNodeStaysWithinTenPercentOfItsRateLimit() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seeds.next();
         Random random = new Random(seed);
         MoveRateLimiter rateLimiter = new MoveRateLimiter(BYTES_PER_HOUR, BYTES_PER_HOUR);
         int hour = HOUR_S * STEPS_PER_SECOND;

@@ -6,6 +6,7 @@ import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,7 @@ class ReadLatencyThrottlerTest {
     private static final long BASELINE_US = 4_000;
     private static final int MINUTE_S = 60;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final Random random = new Random(seed);
     private final ReadLatencyThrottler foreground =
             new ReadLatencyThrottler(ThrottleLimits.DEFAULT);

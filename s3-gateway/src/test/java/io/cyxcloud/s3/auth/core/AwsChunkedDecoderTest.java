@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
 class AwsChunkedDecoderTest {
-    private static final long SEED = Long.getLong("seed", new Random().nextLong());
+    private static final long SEED = Seeds.next();
     private static final SigningScope SCOPE = new SigningScope("20130524", "us-east-1", "s3");
     private static final String DATE = "20130524T000000Z";
     private static final String SECRET = "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY";

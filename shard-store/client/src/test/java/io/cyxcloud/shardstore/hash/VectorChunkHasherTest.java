@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -24,12 +25,8 @@ class VectorChunkHasherTest {
         65_536, 65_537, 66_561, 131_072, 263_169
     };
     private static final int[] MODES = {0, Compression.KEYED_HASH, Compression.DERIVE_KEY_MATERIAL};
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
     private final Random random = new Random(seed);
-
-    VectorChunkHasherTest() {
-        System.out.println("-Dseed=" + seed);
-    }
 
     @Test
     void vectorDigestMatchesScalar() {

@@ -8,6 +8,7 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -170,7 +171,7 @@ class FrameDecoderTest {
      */
     @Test
     void survivesFuzzing() throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seeds.next();
         int cases = Integer.getInteger("cases", 3_000_000);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         SplittableRandom random = new SplittableRandom(seed);

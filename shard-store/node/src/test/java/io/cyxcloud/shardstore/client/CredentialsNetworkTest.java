@@ -9,11 +9,11 @@ import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.PeerRejection;
 import io.cyxcloud.shardstore.protocol.ShardException;
-import io.cyxcloud.shardstore.protocol.TestAuthority;
 import io.cyxcloud.shardstore.server.InMemoryShardHandler;
 import io.cyxcloud.shardstore.server.ServerLimits;
 import io.cyxcloud.shardstore.server.ServerTransports;
 import io.cyxcloud.shardstore.server.ShardServer;
+import io.cyxcloud.testkit.TestAuthority;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;

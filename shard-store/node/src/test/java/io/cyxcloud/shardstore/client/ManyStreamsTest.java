@@ -9,11 +9,11 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.protocol.NetThreads;
-import io.cyxcloud.shardstore.protocol.TestAuthority;
 import io.cyxcloud.shardstore.server.InMemoryShardHandler;
 import io.cyxcloud.shardstore.server.ServerLimits;
 import io.cyxcloud.shardstore.server.ServerStats;
 import io.cyxcloud.shardstore.server.ShardServer;
+import io.cyxcloud.testkit.TestAuthority;
 import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;

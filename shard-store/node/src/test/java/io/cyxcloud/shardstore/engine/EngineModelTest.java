@@ -10,9 +10,9 @@ import io.cyxcloud.shardstore.engine.log.SegmentFiles;
 import io.cyxcloud.shardstore.engine.log.SegmentScan;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -52,9 +52,8 @@ final class EngineModelTest {
     private ShardEngine engine;
 
     @RepeatedTest(1)
-    void matchesModel(RepetitionInfo repetition) throws Exception {
-        long seed = Long.getLong("seed", System.nanoTime() + repetition.getCurrentRepetition());
-        System.out.println("EngineModelTest -Dseed=" + seed);
+    void matchesModel() throws Exception {
+        long seed = Seeds.next();
         random = new Random(seed);
         directory = temp.resolve("0");
         engine = open();

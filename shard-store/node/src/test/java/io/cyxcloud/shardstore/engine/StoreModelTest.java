@@ -13,6 +13,7 @@ import io.cyxcloud.shardstore.engine.log.RecordHeader;
 import io.cyxcloud.shardstore.engine.log.SegmentScan;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.testkit.Seeds;
 import io.netty.util.ResourceLeakDetector;
 
 import org.jspecify.annotations.Nullable;
@@ -82,8 +83,8 @@ final class StoreModelTest {
     /** Each worker has its own store and model and runs a seed from start to finish. */
     @Test
     void matchesModel() throws InterruptedException {
-        long first = Long.getLong("seed", System.nanoTime());
-        int count = Long.getLong("seed") == null ? SEEDS : 1;
+        long first = Seeds.next();
+        int count = Seeds.replaying() ? 1 : SEEDS;
         long start = System.nanoTime();
         AtomicInteger next = new AtomicInteger();
         AtomicInteger done = new AtomicInteger();

@@ -25,6 +25,7 @@ import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.cyxcloud.testkit.Seeds;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -254,8 +255,7 @@ class ReconcileModelTest {
 
     @Test
     void lastEventMatchesDisk() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("ReconcileModelTest -Dseed=" + seed);
+        long seed = Seeds.next();
         for (int i = 0; i < 300; i++) {
             World world = new World(new Random(seed + i), 12);
             world.round();

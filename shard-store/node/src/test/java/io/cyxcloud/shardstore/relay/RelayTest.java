@@ -23,10 +23,11 @@ import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.PeerCredentials;
 import io.cyxcloud.shardstore.protocol.ServerName;
 import io.cyxcloud.shardstore.protocol.ShardException;
-import io.cyxcloud.shardstore.protocol.TestAuthority;
 import io.cyxcloud.shardstore.server.InMemoryShardHandler;
 import io.cyxcloud.shardstore.server.ServerLimits;
 import io.cyxcloud.shardstore.server.ShardServer;
+import io.cyxcloud.testkit.Seeds;
+import io.cyxcloud.testkit.TestAuthority;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -97,7 +98,7 @@ class RelayTest {
         RelayedEndpoint node = node(NODE, authority.issue("node", "n1"), endpoint);
         await().until(() -> node.current().isPresent());
 
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seeds.next();
         Random random = new Random(seed);
         List<byte[]> written = new ArrayList<>();
         List<CompletableFuture<Void>> puts = new ArrayList<>();

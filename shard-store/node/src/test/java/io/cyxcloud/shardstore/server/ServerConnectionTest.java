@@ -15,7 +15,8 @@ import io.cyxcloud.shardstore.protocol.FrameLane;
 import io.cyxcloud.shardstore.protocol.PeerCredentials;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
-import io.cyxcloud.shardstore.protocol.TestAuthority;
+import io.cyxcloud.testkit.Seeds;
+import io.cyxcloud.testkit.TestAuthority;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -214,9 +215,7 @@ class ServerConnectionTest {
     /** Fuzzes frame sequences with mutated bytes and checks that nothing throws or leaks. */
     @Test
     void survivesFuzzing() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("ServerConnectionTest -Dseed=" + seed);
-        SplittableRandom random = new SplittableRandom(seed);
+        SplittableRandom random = new SplittableRandom(Seeds.next());
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
         int connections = 0;
         channel.finishAndReleaseAll();

@@ -14,7 +14,7 @@ import io.cyxcloud.shardstore.protocol.FrameEncoder;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.PeerCredentials;
 import io.cyxcloud.shardstore.protocol.QuicSetup;
-import io.cyxcloud.shardstore.protocol.TestAuthority;
+import io.cyxcloud.testkit.TestAuthority;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

@@ -21,6 +21,7 @@ import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.server.status.core.HealthVerdict.State;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +38,7 @@ class StatusFoldsTest {
     private static final long T = 1_800_000_000_000L;
     private static final long LEASE_MS = 300_000;
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
 
     @Test
     void anAlertMakesAHealthyClusterDegradedAndACriticalOneMakesItUnavailable() {

@@ -3,6 +3,7 @@ package io.cyxcloud.placement.listing.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.placement.listing.core.Listing.Item;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -21,8 +22,7 @@ class PageMergerTest {
 
     @Test
     void returnsCorrectPageForAnyKeyDistribution() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("PageMergerTest seed: " + seed);
+        long seed = Seeds.next();
         Random random = new Random(seed);
         for (int round = 0; round < ROUNDS; round++) {
             int lists = 1 + random.nextInt(9);

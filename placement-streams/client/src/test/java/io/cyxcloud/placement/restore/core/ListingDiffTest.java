@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.placement.listing.core.Listing;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -53,8 +54,7 @@ class ListingDiffTest {
     /** Keys beyond the Basic Multilingual Plane sort by code point, not by char. */
     @Test
     void matchesMapDifferenceForRandomListings() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        System.out.println("ListingDiffTest seed: " + seed);
+        long seed = Seeds.next();
         Random random = new Random(seed);
         for (int round = 0; round < 2_000; round++) {
             Map<String, ListedObject> past = new TreeMap<>(Listing::compareUtf8);

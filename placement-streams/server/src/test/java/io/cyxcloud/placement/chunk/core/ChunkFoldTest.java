@@ -24,6 +24,7 @@ import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -318,7 +319,7 @@ class ChunkFoldTest {
     /** The two topics are not ordered, so every interleaving must produce the same row. */
     @Test
     void theTopicsCommute() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seeds.next();
         Random random = new Random(seed);
         for (int round = 0; round < 500; round++) {
             List<Object> placements = new ArrayList<>(List.of(placed()));

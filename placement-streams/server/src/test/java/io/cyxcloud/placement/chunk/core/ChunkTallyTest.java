@@ -9,6 +9,7 @@ import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.ChunkShape;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,7 @@ class ChunkTallyTest {
     private static final ChunkShape SHAPE = new ChunkShape("COMPACT", SCHEME, 1, 1_000, 250, 0);
     private static final int QUORUM = SCHEME.writeQuorum();
 
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
 
     @Test
     void countsChunksByAvailableShards() {

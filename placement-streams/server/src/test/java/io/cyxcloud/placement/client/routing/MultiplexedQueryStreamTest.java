@@ -15,8 +15,8 @@ import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
-import io.cyxcloud.placement.client.TestAuthority;
 import io.cyxcloud.placement.query.QueryServer;
+import io.cyxcloud.testkit.TestAuthority;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

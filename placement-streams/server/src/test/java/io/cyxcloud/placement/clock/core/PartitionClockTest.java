@@ -7,6 +7,7 @@ import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.state.ClockRow;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Test;
 
@@ -75,7 +76,7 @@ class PartitionClockTest {
 
     @Test
     void historyTimeNeverDecreases() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = Seeds.next();
         Random random = new Random(seed);
         PartitionClock clock = START;
         long stampMs = T0;
