@@ -23,9 +23,7 @@ import java.util.function.IntSupplier;
  * <ol>
  *   <li>A record with a {@link RecordMarker} was written by CyxCloud. If it cannot be decoded, for
  *       any reason, it is <em>newer</em>.
- *   <li>A record without a marker is <em>foreign</em>, unless it is an exact encoding in one of the
- *       schemas that predate the marker. That list is frozen, so a version that knows more schemas
- *       still quarantines the same records.
+ *   <li>A record without a marker is <em>foreign</em>, whatever it contains.
  *   <li>A record without a key or a value, or on a partition that does not own its subject, is
  *       <em>foreign</em>.
  * </ol>
@@ -117,19 +115,16 @@ public final class RecordDecoder<T> {
         if (value == null) {
             return new Decoded.Foreign<>("the record has no value");
         }
-        boolean marked = RecordMarker.isPresent(headers, topic.name(), value);
-        if (marked && value.length == 0) {
-            return new Decoded.Padding<>();
+        if (!RecordMarker.isPresent(headers, topic.name(), value)) {
+            return new Decoded.Foreign<>(
+                    value.length < AvroCodec.HEADER_BYTES || value[0] != AvroCodec.MAGIC
+                            ? "the value does not begin with a schema id"
+                            : "schema id "
+                                    + ByteBuffer.wrap(value).getInt(1)
+                                    + " without a valid CyxCloud marker header");
         }
-        if (!marked) {
-            if (value.length < AvroCodec.HEADER_BYTES || value[0] != AvroCodec.MAGIC) {
-                return new Decoded.Foreign<>("the value does not begin with a schema id");
-            }
-            int id = ByteBuffer.wrap(value).getInt(1);
-            if (!SchemaBundle.predatesMarker(id)) {
-                return new Decoded.Foreign<>(
-                        "schema id " + id + " without a valid CyxCloud marker header");
-            }
+        if (value.length == 0) {
+            return new Decoded.Padding<>();
         }
         if (key == null) {
             return new Decoded.Foreign<>("the record has no key");
@@ -138,8 +133,7 @@ public final class RecordDecoder<T> {
         try {
             decoded = codec.decodeExactly(value);
         } catch (UnreadableRecordException e) {
-            String reason = String.valueOf(e.getMessage());
-            return marked ? new Decoded.Newer<>(reason) : new Decoded.Foreign<>(reason);
+            return new Decoded.Newer<>(String.valueOf(e.getMessage()));
         }
         int owner = owner(decoded, partition);
         return owner == partition

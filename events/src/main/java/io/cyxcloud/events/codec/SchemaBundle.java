@@ -14,9 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 
 /**
  * Looks up schemas by id. Contains every version of every schema, from {@code schema-history/} in
@@ -28,7 +26,6 @@ import java.util.stream.Collectors;
  */
 public final class SchemaBundle {
     public static final String HISTORY_INDEX = "schema-history/index.txt";
-    static final String UNMARKED_INDEX = "unmarked-schemas.txt";
 
     private static final int ID_BITS = 30;
 
@@ -100,14 +97,6 @@ public final class SchemaBundle {
                 "unknown schema id " + id + ": the record is newer than this software" + failures);
     }
 
-    /**
-     * Returns whether a schema of the event log is older than the {@link RecordMarker}, so that
-     * CyxCloud may have written it without one. The list in {@value #UNMARKED_INDEX} is frozen.
-     */
-    static boolean predatesMarker(int id) {
-        return Unmarked.IDS.contains(id);
-    }
-
     /** Returns whether the schema is bundled with this software. */
     boolean isBundled(int id) {
         return byId.containsKey(id);
@@ -153,23 +142,6 @@ public final class SchemaBundle {
             return text.toString();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static final class Unmarked {
-        static final Set<Integer> IDS = ids();
-
-        private static Set<Integer> ids() {
-            Set<String> files =
-                    Set.copyOf(read(SchemaBundle.class, UNMARKED_INDEX).lines().toList());
-            return events().byId.entrySet().stream()
-                    .filter(entry -> files.contains(file(entry.getValue())))
-                    .map(Map.Entry::getKey)
-                    .collect(Collectors.toUnmodifiableSet());
-        }
-
-        private static String file(Version version) {
-            return version.name() + "-" + version.number() + ".avsc";
         }
     }
 

@@ -1,10 +1,9 @@
 package io.cyxcloud.events.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.events.integrity.Alert;
-import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.WriteCondition.Always;
@@ -22,8 +21,6 @@ import org.apache.kafka.common.record.TimestampType;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -56,36 +53,16 @@ class RecordDecoderTest {
     }
 
     @Test
-    void readsAnUnmarkedRecordOnlyIfItsSchemaPredatesTheMarker() {
-        SchemaAdded old = new SchemaAdded("{}");
-        byte[] value = AvroCodec.forEvents(SchemaAdded.class).encode(old);
-        assertThat(
-                        RecordDecoder.strict(Topics.SCHEMAS)
-                                .read(record(0, KEY, value, new RecordHeaders())))
-                .contains(old);
-
-        // An older version does not know this schema and quarantines the record, so this one must.
-        Alert recent = new Alert(AlertKind.CLOCK_JUMP, false, "");
-        byte[] unmarked = AvroCodec.forEvents(Alert.class).encode(recent);
-        Topic<Alert> topic =
-                new Topic<>(
-                        "t", "", Alert.class, Topic.Partitioning.ONE, Topic.TopicRetention.DAYS);
-        RecordDecoder<Alert> alerts = RecordDecoder.strict(topic);
-        assertThat(alerts.classify(record(0, KEY, unmarked, new RecordHeaders())))
-                .isInstanceOf(Decoded.Foreign.class);
-        assertThat(alerts.read(record(0, KEY, unmarked, RecordMarker.of("t", unmarked))))
-                .contains(recent);
+    void aValidValueWithoutAMarkerIsForeign() {
+        assertForeign(record(OWNER, KEY, VALUE, new RecordHeaders()));
     }
 
     @Test
-    void theMarkerFormatAndTheListOfUnmarkedSchemasAreFrozen() throws IOException {
+    void theMarkerFormatIsFrozen() {
         // 0xe3069283 is the CRC32C check value, of the ASCII digits 1 to 9.
         byte[] rest = "56789".getBytes(StandardCharsets.UTF_8);
         assertThat(RecordMarker.of("1234", rest).lastHeader("cyx").value())
                 .isEqualTo(HexFormat.of().parseHex("e3069283"));
-        try (InputStream in = SchemaBundle.class.getResourceAsStream(SchemaBundle.UNMARKED_INDEX)) {
-            assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8).lines()).hasSize(488);
-        }
     }
 
     @Test
@@ -162,7 +139,11 @@ class RecordDecoderTest {
                     value.put(hugeLength);
                     assertThat(any.classify(record(0, KEY, value.array(), new RecordHeaders())))
                             .as("-Dseed=%d", seed)
-                            .isNotInstanceOf(Decoded.Newer.class);
+                            .isInstanceOf(Decoded.Foreign.class);
+                    Headers marker = RecordMarker.of(topic.name(), value.array());
+                    assertThatCode(() -> any.classify(record(0, KEY, value.array(), marker)))
+                            .as("-Dseed=%d", seed)
+                            .doesNotThrowAnyException();
                 }
             }
         }

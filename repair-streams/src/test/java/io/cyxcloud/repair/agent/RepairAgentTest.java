@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.repair.RepairCommand;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent;
@@ -105,9 +106,11 @@ class RepairAgentTest {
                         1,
                         5,
                         6);
-        consumer.addRecord(
+        var record =
                 new ConsumerRecord<>(
-                        PARTITION.topic(), 0, number, new byte[16], COMMAND.encode(command)));
+                        PARTITION.topic(), 0, number, new byte[16], COMMAND.encode(command));
+        RecordMarker.add(record.headers(), record.topic(), record.value());
+        consumer.addRecord(record);
     }
 
     private static long committed(MockConsumer<byte[], byte[]> consumer) {

@@ -9,6 +9,7 @@ import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.repair.RepairCommand;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent;
@@ -78,8 +79,11 @@ class RepairTopologyTest {
     void open() {
         driver = driver("test");
         var bytes = new ByteArraySerializer();
-        chunkEvents = driver.createInputTopic(Topics.CHUNK_EVENTS.name(), bytes, bytes);
-        outcomes = driver.createInputTopic(Topics.REPAIR_EVENTS.name(), bytes, bytes);
+        chunkEvents =
+                driver.createInputTopic(Topics.CHUNK_EVENTS.name(), bytes, RecordMarker.SERIALIZER);
+        outcomes =
+                driver.createInputTopic(
+                        Topics.REPAIR_EVENTS.name(), bytes, RecordMarker.SERIALIZER);
         commands = commands(driver);
     }
 
@@ -239,8 +243,13 @@ class RepairTopologyTest {
         context.setCurrentSystemTimeMs(NOW_MS);
         task.init(context);
         context.setRecordMetadata(Topics.CHUNK_EVENTS.name(), 0, 0);
+        byte[] value = CHUNK_EVENT.encode(degraded(0, 1));
         task.process(
-                new Record<>(RecordKeys.ofStream(STREAM), CHUNK_EVENT.encode(degraded(0, 1)), 1));
+                new Record<>(
+                        RecordKeys.ofStream(STREAM),
+                        value,
+                        1,
+                        RecordMarker.of(Topics.CHUNK_EVENTS.name(), value)));
         context.scheduledPunctuators().getFirst().getPunctuator().punctuate(NOW_MS);
         assertThat(context.forwarded()).hasSize(1);
         task.close();
@@ -289,7 +298,7 @@ class RepairTopologyTest {
             other.createInputTopic(
                             Topics.CHUNK_EVENTS.name(),
                             new ByteArraySerializer(),
-                            new ByteArraySerializer())
+                            RecordMarker.SERIALIZER)
                     .pipeInput(RecordKeys.ofStream(STREAM), CHUNK_EVENT.encode(degraded(9, 1, 2)));
             other.advanceWallClockTime(Duration.ofMillis(500)); // blocked by the budget
             pipe(new ChunkComplete(chunk(0)));
@@ -322,7 +331,9 @@ class RepairTopologyTest {
     @Test
     void damagedRecordsHaveNoEffect() {
         byte[] truncated = Arrays.copyOf(CHUNK_EVENT.encode(degraded(0, 1)), 9);
-        chunkEvents.pipeInput(RecordKeys.ofStream(STREAM), truncated);
+        var unmarked = new ByteArraySerializer();
+        driver.createInputTopic(Topics.CHUNK_EVENTS.name(), unmarked, unmarked)
+                .pipeInput(RecordKeys.ofStream(STREAM), truncated);
         pipe(degraded(0, 1));
         assertThat(sentAfter(500)).hasSize(1);
     }

@@ -482,7 +482,7 @@ class PlacementTopologyTest {
         driver.createInputTopic(
                         Topics.OBJECT_COMMANDS.name(),
                         new ByteArraySerializer(),
-                        new ByteArraySerializer())
+                        RecordMarker.SERIALIZER)
                 .pipeInput(
                         RecordKeys.ofText("time"),
                         AvroCodec.forEvents(ObjectCommand.class)
