@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketEvent.BucketConfigured;
 import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
@@ -177,7 +177,7 @@ class InventoryTest {
                         key -> assertThat(key).matches("p/stock/all/data/.*\\.csv\\.gz"));
         byte[] manifest = get(keys.get(1));
         assertThat(new String(get(keys.get(0)), StandardCharsets.UTF_8)).isEqualTo(md5(manifest));
-        JsonNode manifestJson = new ObjectMapper().readTree(manifest);
+        JsonNode manifestJson = Json.MAPPER.readTree(manifest);
         assertThat(manifestJson.path("fileSchema").asText())
                 .isEqualTo("Bucket, Key, Size, EncryptionStatus");
         assertThat(manifestJson.path("destinationBucket").asText()).isEqualTo("arn:aws:s3:::lists");

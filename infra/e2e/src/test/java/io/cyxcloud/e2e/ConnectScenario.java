@@ -3,7 +3,8 @@ package io.cyxcloud.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.cyxcloud.events.json.Json;
 
 import org.awaitility.Awaitility;
 
@@ -60,7 +61,7 @@ final class ConnectScenario {
             worker.destroyForcibly().onExit().join();
         }
         assertThat(written).as(() -> "connector output in " + directory).exists();
-        JsonNode placed = new ObjectMapper().readTree(Files.readAllLines(written).getFirst());
+        JsonNode placed = Json.MAPPER.readTree(Files.readAllLines(written).getFirst());
         assertThat(placed.required("type").asText()).isEqualTo("ChunkPlaced");
         assertThat(placed.required("nodes")).hasSize(14);
     }

@@ -3,7 +3,8 @@ package io.cyxcloud.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.cyxcloud.events.json.Json;
 
 import org.awaitility.Awaitility;
 
@@ -31,7 +32,6 @@ import java.util.Set;
 final class ConsoleScenario {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int TWO_CHUNKS = 3 << 20;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final TestCluster cluster;
     private final S3AsyncClient s3;
@@ -124,7 +124,8 @@ final class ConsoleScenario {
 
     void signIn(HttpClient client) throws IOException, InterruptedException {
         String pair =
-                JSON.createObjectNode()
+                Json.MAPPER
+                        .createObjectNode()
                         .put("accessKey", cluster.roles().credentials().accessKey())
                         .put("secret", cluster.roles().credentials().secret())
                         .toString();
@@ -144,7 +145,7 @@ final class ConsoleScenario {
     JsonNode getJson(HttpClient client, String path) throws IOException, InterruptedException {
         var response = client.send(request(path).build(), BodyHandlers.ofString());
         assertThat(response.statusCode()).as(path + ": " + response.body()).isEqualTo(200);
-        return JSON.readTree(response.body());
+        return Json.MAPPER.readTree(response.body());
     }
 
     private HttpRequest.Builder request(String path) {

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
@@ -58,7 +58,7 @@ class DisasterIT {
                         "--set",
                         "dev.nodeCapacity=4GiB");
         assertThat(status).as("%s%s", err, out).isZero();
-        JsonNode report = new ObjectMapper().readTree(out.toString());
+        JsonNode report = Json.MAPPER.readTree(out.toString());
         LOG.info("{}", report);
         assertThat(report.required("objectCount").asInt()).isEqualTo(OBJECTS);
         assertThat(report.required("lateObjectsBack").asInt())

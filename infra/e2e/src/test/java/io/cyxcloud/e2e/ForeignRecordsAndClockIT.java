@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
@@ -170,15 +170,14 @@ class ForeignRecordsAndClockIT {
 
         // A replay to a time must not stop at the record from the future.
         String into = directory.resolve("replayed-now").toString();
-        ObjectMapper json = new ObjectMapper();
         long rows = 0;
         String now = Instant.now().toString();
         String output = cli(0, "replay", "--to", now, "--json", "--into", into);
         // Progress lines precede the JSON array.
-        for (JsonNode digest : json.readTree(output.substring(output.indexOf('[')))) {
+        for (JsonNode digest : Json.MAPPER.readTree(output.substring(output.indexOf('[')))) {
             rows += objectRows(digest);
         }
-        for (JsonNode digest : json.readTree(digests.toFile())) {
+        for (JsonNode digest : Json.MAPPER.readTree(digests.toFile())) {
             rows -= objectRows(digest);
         }
         assertThat(rows).as("rows in the replay minus live rows").isZero();

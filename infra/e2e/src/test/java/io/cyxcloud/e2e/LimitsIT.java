@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.cyxcloud.billing.usage.UsageStatements;
 import io.cyxcloud.billing.usage.core.UsageStatement;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.RecordKeys;
@@ -224,12 +224,11 @@ class LimitsIT {
     private S3AsyncClient user(TestCluster cluster, String name) throws IOException {
         var _ = command("user", "create", name);
         JsonNode pair =
-                new ObjectMapper()
-                        .readTree(
-                                command("user", "key", "create", name, "--json")
-                                        .lines()
-                                        .findFirst()
-                                        .orElseThrow());
+                Json.MAPPER.readTree(
+                        command("user", "key", "create", name, "--json")
+                                .lines()
+                                .findFirst()
+                                .orElseThrow());
         S3AsyncClient client =
                 S3AsyncClient.builder()
                         .httpClientBuilder(TestCluster.httpClient())

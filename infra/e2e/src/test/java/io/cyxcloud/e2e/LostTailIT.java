@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileStarted;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -116,8 +116,7 @@ class LostTailIT {
     void commandsLostUnderARunningClusterAreListedAndUndone() throws Exception {
         Map<Path, Long> before = files.sizes("cyx.object-commands", "cyx.identity-commands");
         run(0, "user", "create", "alice");
-        JsonNode key =
-                new ObjectMapper().readTree(run(0, "user", "key", "create", "alice", "--json"));
+        JsonNode key = Json.MAPPER.readTree(run(0, "user", "key", "create", "alice", "--json"));
         try (TestBucketClient objects = objects();
                 TestBucketClient alice = objectsOf(key)) {
             await("the new key")

@@ -2,9 +2,8 @@ package io.cyxcloud.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.cyxcloud.events.access.AccessRecord;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
@@ -51,7 +50,7 @@ final class MetricsScenario {
 
     /** Returns the metrics address of the development cluster in a directory. */
     static String address(Path directory) throws IOException {
-        return new ObjectMapper()
+        return Json.MAPPER
                 .readTree(directory.resolve("metrics/dev.json").toFile())
                 .get(0)
                 .get("targets")

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.KafkaAccess;
 
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -38,7 +38,6 @@ import java.util.concurrent.Executors;
 final class NotificationScenario implements AutoCloseable {
     private static final String TOPIC = "deletions";
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(60);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpServer webhook;
     private final List<String> received = new CopyOnWriteArrayList<>();
@@ -51,7 +50,8 @@ final class NotificationScenario implements AutoCloseable {
         webhook.createContext(
                 "/",
                 exchange -> {
-                    JsonNode event = JSON.readTree(exchange.getRequestBody()).at("/Records/0");
+                    JsonNode event =
+                            Json.MAPPER.readTree(exchange.getRequestBody()).at("/Records/0");
                     received.add(text(event));
                     exchange.sendResponseHeaders(responseStatus, -1);
                     exchange.close();
@@ -158,7 +158,7 @@ final class NotificationScenario implements AutoCloseable {
             await().atMost(DELIVERY_TIMEOUT)
                     .until(() -> {
                         for (var record : consumer.poll(Duration.ofMillis(500))) {
-                            events.add(text(JSON.readTree(record.value()).at("/Records/0")));
+                            events.add(text(Json.MAPPER.readTree(record.value()).at("/Records/0")));
                         }
                         return !events.isEmpty();
                     });

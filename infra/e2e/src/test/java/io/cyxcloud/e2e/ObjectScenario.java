@@ -3,7 +3,8 @@ package io.cyxcloud.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.cyxcloud.events.json.Json;
 
 import org.awaitility.Awaitility;
 
@@ -38,7 +39,7 @@ final class ObjectScenario {
                 .atMost(STORE_TIMEOUT)
                 .until(() -> show(key).contains(" 14 of 14 shards") && !show(key).contains("?"));
         assertThat(show(key)).containsPattern(" 0:dc[1-4]-n[1-4] .* 13:dc[1-4]-n[1-4]\n");
-        JsonNode json = new ObjectMapper().readTree(show(key, "--json"));
+        JsonNode json = Json.MAPPER.readTree(show(key, "--json"));
         assertThat(json.required("chunks").path(0).required("shards")).hasSize(14);
         assertThat(show(key, "--version", newestVersion(history(key)))).isEqualTo(show(key));
         s3.deleteObject(b -> b.bucket(bucket).key(key)).join();

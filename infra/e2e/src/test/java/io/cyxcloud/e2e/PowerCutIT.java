@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.cyxcloud.cli.dev.DevDirectory;
 import io.cyxcloud.cli.dev.DevPorts;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.server.pki.RootCredentials;
 
 import org.junit.jupiter.api.Tag;
@@ -140,8 +140,7 @@ class PowerCutIT {
 
     private JsonNode createAccessKey() throws IOException {
         cyxcloud("user", "create", "alice");
-        JsonNode key =
-                new ObjectMapper().readTree(cyxcloud("user", "key", "create", "alice", "--json"));
+        JsonNode key = Json.MAPPER.readTree(cyxcloud("user", "key", "create", "alice", "--json"));
         try (TestBucketClient own = as(key)) {
             await().atMost(DevProcess.WAIT_MAX).ignoreExceptions().untilAsserted(own::createBucket);
         }

@@ -3,9 +3,9 @@ package io.cyxcloud.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogPosition;
@@ -154,7 +154,7 @@ class RoundTripIT {
         arguments.addAll(List.of(account));
         List<JsonNode> lines = new ArrayList<>();
         for (String line : Commands.output(arguments.toArray(String[]::new)).lines().toList()) {
-            lines.add(new ObjectMapper().readTree(line));
+            lines.add(Json.MAPPER.readTree(line));
         }
         return lines;
     }
@@ -333,7 +333,7 @@ class RoundTripIT {
                         "restore rewound/large",
                         "replace rewound/small",
                         "4 keys scanned: 3 changes planned, 0 made, 0 overtaken by writes, 0"
-                            + " impossible");
+                                + " impossible");
         assertThat(list("")).isEqualTo(before);
         assertThat(rewind(0, then, "--json"))
                 .contains("{\"key\":\"rewound/large\",\"action\":\"restore\",\"outcome\":\"made\"}")
@@ -346,7 +346,7 @@ class RoundTripIT {
         assertThat(rewind(0, then))
                 .containsExactly(
                         "3 keys scanned: 0 changes planned, 0 made, 0 overtaken by writes, 0"
-                            + " impossible");
+                                + " impossible");
         assertThat(rewind(1, Instant.parse("2020-01-01T00:00:00Z")))
                 .last()
                 .asString()

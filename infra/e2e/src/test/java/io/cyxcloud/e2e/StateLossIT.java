@@ -3,9 +3,9 @@ package io.cyxcloud.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.events.json.Json;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -142,7 +142,7 @@ class StateLossIT {
      */
     private static List<JsonNode> nonChunkDigests(String digests) throws IOException {
         List<JsonNode> found = new ArrayList<>();
-        for (JsonNode digest : new ObjectMapper().readTree(digests)) {
+        for (JsonNode digest : Json.MAPPER.readTree(digests)) {
             if (!digest.required("table").asText().equals("CHUNKS")) {
                 found.add(digest);
             }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.events.json.Json;
 
 import picocli.CommandLine;
 
@@ -31,7 +31,7 @@ final class StatusCommandRunner {
         CommandLine line = CyxCloud.commandLine();
         line.setOut(new PrintWriter(out));
         int exit = line.execute("status", "--json", "--data", data.toString());
-        JsonNode status = new ObjectMapper().readTree(out.toString());
+        JsonNode status = Json.MAPPER.readTree(out.toString());
         assertThat(exit).as(out.toString()).isEqualTo(STATES.indexOf(status.get("state").asText()));
         return status;
     }

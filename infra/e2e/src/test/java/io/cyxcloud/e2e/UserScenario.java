@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.events.json.Json;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
@@ -46,8 +46,6 @@ final class UserScenario {
 
     /** Gateways refresh bucket quotas every two seconds. */
     private static final Duration QUOTA_PROPAGATION_TIMEOUT = Duration.ofSeconds(5);
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private static final String READS =
             """
@@ -217,7 +215,7 @@ final class UserScenario {
     /** Checks the output of the user commands and deletes a user. */
     private void commands(User alice) throws IOException {
         assertThat(ok("list").out()).contains("alice").contains("bob");
-        JsonNode key = JSON.readTree(ok("key", "list", "alice", "--json").out());
+        JsonNode key = Json.MAPPER.readTree(ok("key", "list", "alice", "--json").out());
         assertThat(key.get("accessKey").asText()).isEqualTo(alice.accessKey());
         assertThat(key.get("status").asText()).isEqualTo("ACTIVE");
         assertFails("user alice already exists", "create", "alice");
@@ -226,7 +224,7 @@ final class UserScenario {
         assertFails("which is the limit", "key", "create", "alice");
         assertFails("cyxcloud user list", "key", "create", "carol");
         for (String line : ok("key", "list", "alice", "--json").out().lines().toList()) {
-            ok("key", "delete", JSON.readTree(line).get("accessKey").asText());
+            ok("key", "delete", Json.MAPPER.readTree(line).get("accessKey").asText());
         }
         ok("delete", "alice");
         assertFails("there is no user alice", "key", "list", "alice");
@@ -234,7 +232,7 @@ final class UserScenario {
 
     private User user(String name) throws IOException {
         ok("create", name, "--display-name", name + " of the test");
-        JsonNode pair = JSON.readTree(ok("key", "create", name, "--json").out());
+        JsonNode pair = Json.MAPPER.readTree(ok("key", "create", name, "--json").out());
         String accessKey = pair.get("accessKey").asText();
         String secret = pair.get("secret").asText();
         S3AsyncClient s3 = s3(accessKey, secret);

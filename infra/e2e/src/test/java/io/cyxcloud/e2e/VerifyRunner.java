@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.events.json.Json;
 
 import picocli.CommandLine;
 
@@ -42,7 +42,7 @@ final class VerifyRunner {
         assertThat(lines).as(err.toString()).isNotEmpty();
         List<String> found = new ArrayList<>();
         for (String one : lines.subList(0, lines.size() - 1)) {
-            found.add(difference(new ObjectMapper().readTree(one)));
+            found.add(difference(Json.MAPPER.readTree(one)));
         }
         assertThat(exit).as(err + "\n" + out).isEqualTo(found.isEmpty() ? 0 : EXIT_DIFFERENCES);
         return found;

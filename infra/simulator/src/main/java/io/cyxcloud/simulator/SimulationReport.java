@@ -1,7 +1,8 @@
 package io.cyxcloud.simulator;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import io.cyxcloud.events.json.Json;
 
 import java.util.Formatter;
 import java.util.Locale;
@@ -9,7 +10,6 @@ import java.util.Optional;
 
 /** Formats a simulation outcome as text, JSON or an SVG plot. Pure. */
 public final class SimulationReport {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final double GIB = 1L << 30;
 
     private final SimulationOutcome outcome;
@@ -46,7 +46,7 @@ public final class SimulationReport {
         line(out, "repairs")
                 .format(
                         "%,d commands, %,d shards rebuilt, %,d cancelled, %,d failed, %,d leases"
-                            + " expired",
+                                + " expired",
                         m.commands,
                         m.rebuiltShards,
                         m.cancelledShards,
@@ -73,7 +73,7 @@ public final class SimulationReport {
         line(out, "durability inputs")
                 .format(
                         "%.4f losses per shard-year; mean repair time with 1, 2, ... lost: %s"
-                            + " (measured: %s)",
+                                + " (measured: %s)",
                         estimate.model().lossesPerYear(),
                         means(estimate),
                         estimate.measuredStates());
@@ -99,7 +99,7 @@ public final class SimulationReport {
     }
 
     public String json() {
-        ObjectNode json = JSON.createObjectNode();
+        ObjectNode json = Json.MAPPER.createObjectNode();
         SimMeasurements m = outcome.measured();
         SimulationPlan plan = outcome.plan();
         ObjectNode inputs = json.putObject("plan");

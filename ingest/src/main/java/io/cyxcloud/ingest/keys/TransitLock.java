@@ -1,8 +1,8 @@
 package io.cyxcloud.ingest.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.ingest.error.IngestException;
 
 import java.io.IOException;
@@ -38,7 +38,6 @@ public record TransitLock(URI engine, String key, Path token, String ciphertext)
     private static final int SECRET_BYTES = 32;
     private static final int OK = 200;
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Generates a random passphrase, which is never displayed, and encrypts it with Vault. */
     public static TransitLock generate(URI engine, String key, Path token) throws IOException {
@@ -85,11 +84,11 @@ public record TransitLock(URI engine, String key, Path token, String ciphertext)
                         .header("content-type", "application/json")
                         .POST(
                                 BodyPublishers.ofByteArray(
-                                        JSON.writeValueAsBytes(Map.of(field, value))))
+                                        Json.MAPPER.writeValueAsBytes(Map.of(field, value))))
                         .build();
         try (HttpClient client = HttpClient.newBuilder().connectTimeout(RESPONSE_TIMEOUT).build()) {
             HttpResponse<byte[]> response = client.send(request, BodyHandlers.ofByteArray());
-            JsonNode json = JSON.readTree(response.body());
+            JsonNode json = Json.MAPPER.readTree(response.body());
             String found = json.path("data").path(responseField).asText();
             if (response.statusCode() != OK || found.isEmpty()) {
                 throw failure(

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.ingest.crypto.DataKey;
 import io.cyxcloud.ingest.error.IngestException;
@@ -29,7 +29,6 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Tests against a stub of the Vault HTTP API. */
 class TransitLockTest {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir private Path directory;
     private final Map<String, String> plaintexts = new ConcurrentHashMap<>();
@@ -52,7 +51,7 @@ class TransitLockTest {
     }
 
     private void respond(HttpExchange exchange) throws IOException {
-        JsonNode request = JSON.readTree(exchange.getRequestBody());
+        JsonNode request = Json.MAPPER.readTree(exchange.getRequestBody());
         boolean allowed = "s.good".equals(exchange.getRequestHeaders().getFirst("X-Vault-Token"));
         Object response =
                 !allowed
@@ -69,7 +68,7 @@ class TransitLockTest {
                                                     request.path("ciphertext").asText(), ""));
                             default -> Map.of("errors", new String[] {"encryption key not found"});
                         };
-        byte[] body = JSON.writeValueAsBytes(response);
+        byte[] body = Json.MAPPER.writeValueAsBytes(response);
         exchange.sendResponseHeaders(allowed ? 200 : 403, body.length);
         exchange.getResponseBody().write(body);
         exchange.close();

@@ -1,7 +1,8 @@
 package io.cyxcloud.perf.kernel;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.cyxcloud.events.json.Json;
 
 import java.util.ArrayList;
 import java.util.Formatter;
@@ -71,8 +72,8 @@ record KernelTable(MachineInfo machine, List<KernelResult> lines) {
             kernels.add(fields);
         }
         try {
-            return new ObjectMapper()
-                    .writeValueAsString(Map.of("machine", machine.fields(), "kernels", kernels));
+            return Json.MAPPER.writeValueAsString(
+                    Map.of("machine", machine.fields(), "kernels", kernels));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("cannot serialize the results as JSON", e);
         }

@@ -1,8 +1,8 @@
 package io.cyxcloud.perf.s3;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.perf.measure.ByteSize;
 import io.cyxcloud.perf.measure.LatencyHistogram;
 
@@ -75,7 +75,7 @@ final class ReportFormat {
         json.put("serverCpu", cpuFields(report, report.serverCpuSeconds()));
         json.put("serverNote", report.serverNote());
         try {
-            return new ObjectMapper().writeValueAsString(json);
+            return Json.MAPPER.writeValueAsString(json);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("cannot serialize the report as JSON", e);
         }

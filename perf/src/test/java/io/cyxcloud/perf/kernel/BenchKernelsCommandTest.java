@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.cyxcloud.events.json.Json;
 
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +43,7 @@ class BenchKernelsCommandTest {
     void reportsSpeedAndRatioOfEachKernel() throws JsonProcessingException {
         assertThat(run("--json", "--filter=blake3 412")).isZero();
         assertThat(err.toString()).isEmpty();
-        JsonNode report = new ObjectMapper().readTree(out.toString());
+        JsonNode report = Json.MAPPER.readTree(out.toString());
         assertThat(report.get("machine").get("coder").asText()).isNotEmpty();
         assertThat(report.get("kernels")).hasSize(3);
         for (JsonNode line : report.get("kernels")) {

@@ -1,7 +1,8 @@
 package io.cyxcloud.s3.iam;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.cyxcloud.events.json.Json;
 
 import org.jose4j.http.Get;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
@@ -34,7 +35,6 @@ final class OidcIssuer {
     private static final long BACKOFF_MS = 5_000;
 
     private static final int SKEW_S_MAX = 60;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String url;
     private final List<String> audiences;
@@ -89,7 +89,7 @@ final class OidcIssuer {
 
     private String jwksUri() throws IOException {
         String base = url.endsWith("/") ? url.substring(0, url.length() - 1) : url;
-        JsonNode found = JSON.readTree(http.get(base + DISCOVERY).getBody());
+        JsonNode found = Json.MAPPER.readTree(http.get(base + DISCOVERY).getBody());
         String keys = found.path("jwks_uri").asText();
         if (!found.path("issuer").asText().equals(url) || !WebIdentities.isSecure(keys)) {
             throw new IOException(

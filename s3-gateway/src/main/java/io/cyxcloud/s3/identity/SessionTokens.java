@@ -1,11 +1,11 @@
 package io.cyxcloud.s3.identity;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.identity.EncryptedSecret;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.s3.protocol.core.S3Error;
@@ -19,7 +19,6 @@ import java.util.Base64;
 public final class SessionTokens {
     private static final AvroCodec<EncryptedSecret> CODEC =
             AvroCodec.forEvents(EncryptedSecret.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Separates the two domains, so that a logged secret cannot pass as a token or vice versa. */
     private static final String SUBJECT = "session ";
@@ -33,7 +32,7 @@ public final class SessionTokens {
     /** Returns the encrypted token in the form that clients send. */
     public String encrypt(String accessKey, SessionToken token) {
         try {
-            String text = JSON.writeValueAsString(token);
+            String text = Json.MAPPER.writeValueAsString(token);
             return Base64.getUrlEncoder()
                     .withoutPadding()
                     .encodeToString(CODEC.encode(secrets.encrypt(SUBJECT + accessKey, text)));
@@ -51,7 +50,7 @@ public final class SessionTokens {
     public SessionToken decrypt(String accessKey, String token) {
         try {
             EncryptedSecret encrypted = CODEC.decode(Base64.getUrlDecoder().decode(token));
-            return JSON.readValue(
+            return Json.MAPPER.readValue(
                     secrets.decrypt(SUBJECT + accessKey, encrypted), SessionToken.class);
         } catch (IllegalArgumentException
                 | UnreadableRecordException

@@ -1,10 +1,10 @@
 package io.cyxcloud.billing.settlement;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.cyxcloud.billing.settlement.solana.SolanaRpc;
+import io.cyxcloud.events.json.Json;
 
 import software.sava.core.encoding.Base58;
 
@@ -89,7 +89,7 @@ public final class TestChain implements SolanaRpc {
     }
 
     private JsonNode respond(String method, List<?> parameters) throws IOException {
-        ObjectNode out = new ObjectMapper().createObjectNode();
+        ObjectNode out = Json.MAPPER.createObjectNode();
         out.putObject("context").put("slot", height);
         long finalHeight = height - FINAL_BLOCKS;
         switch (method) {

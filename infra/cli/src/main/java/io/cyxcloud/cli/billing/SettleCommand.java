@@ -1,7 +1,5 @@
 package io.cyxcloud.cli.billing;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.cyxcloud.billing.settlement.Settlement;
 import io.cyxcloud.billing.settlement.SettlementLog;
 import io.cyxcloud.billing.settlement.core.Payout;
@@ -11,6 +9,7 @@ import io.cyxcloud.billing.settlement.solana.SolanaLedger;
 import io.cyxcloud.billing.usage.UsageStatements;
 import io.cyxcloud.billing.usage.core.UsageStatement;
 import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.settlement.SettlementEvent.PayoutPlanned;
 import io.cyxcloud.events.settlement.Transfer;
@@ -55,9 +54,9 @@ import java.util.concurrent.Callable;
         footer = {
             "Without --rpc, only prints the amounts that would be paid.",
             "A day is never paid twice. If a run is interrupted, run it again: it resumes with the"
-                + " original amounts.",
+                    + " original amounts.",
             "The --wallets file has one line per node: 'NODE ADDRESS', or 'NODE -' for a node that"
-                + " is not paid.",
+                    + " is not paid.",
             "Examples:",
             "  cyxcloud settle 2026-12-20 --wallets wallets --gib-hour 13 --gib-out 5000",
             "  ... --rpc https://solana.example.org --key payer.json"
@@ -164,7 +163,7 @@ public final class SettleCommand implements Callable<Integer> {
 
     private static Signer payer(Path file) throws IOException {
         try {
-            int[] numbers = new ObjectMapper().readValue(file.toFile(), int[].class);
+            int[] numbers = Json.MAPPER.readValue(file.toFile(), int[].class);
             byte[] pair = new byte[numbers.length];
             for (int i = 0; i < pair.length; i++) {
                 pair[i] = (byte) numbers[i];

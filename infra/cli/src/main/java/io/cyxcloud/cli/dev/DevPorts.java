@@ -1,12 +1,11 @@
 package io.cyxcloud.cli.dev;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.config.Yaml;
 import io.cyxcloud.server.error.OperatorException;
 
 import java.io.IOException;
@@ -40,8 +39,6 @@ public record DevPorts(
 
     /** PostgreSQL's default port. */
     private static final int DATABASE = 5_432;
-
-    private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
 
     /** The number of roles of each kind. */
     record Counts(int gateways, int brokers, int placements, int nodes) {
@@ -85,7 +82,7 @@ public record DevPorts(
             return Optional.empty();
         }
         try {
-            JsonNode ports = YAML.readTree(Files.readString(file)).path("ports");
+            JsonNode ports = Yaml.MAPPER.readTree(Files.readString(file)).path("ports");
             return Optional.of(
                     new DevPorts(
                             read(ports, "gateway"),
@@ -188,7 +185,7 @@ public record DevPorts(
         if (read(root).equals(Optional.of(this))) {
             return; // a full disk must not prevent a restart
         }
-        ObjectNode file = YAML.createObjectNode();
+        ObjectNode file = Yaml.MAPPER.createObjectNode();
         ObjectNode ports = file.putObject("ports");
         gateways.forEach(ports.putArray("gateway")::add);
         brokers.forEach(ports.putArray("broker")::add);
@@ -198,7 +195,7 @@ public record DevPorts(
         ports.put("console", console);
         ports.put("database", database);
         try {
-            DurableFiles.replace(root.resolve(FILE), YAML.writeValueAsString(file));
+            DurableFiles.replace(root.resolve(FILE), Yaml.MAPPER.writeValueAsString(file));
         } catch (IOException e) {
             throw new OperatorException(
                     root.resolve(FILE) + " cannot be written: " + e.getMessage(), e);

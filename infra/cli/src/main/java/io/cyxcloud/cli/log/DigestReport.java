@@ -2,8 +2,8 @@ package io.cyxcloud.cli.log;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.query.AppliedPosition;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.PartitionDigest;
@@ -18,7 +18,6 @@ import java.util.Locale;
 
 /** Formats partition digests as text or JSON and compares two sets of digests. Pure. */
 final class DigestReport {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private DigestReport() {}
 
@@ -53,7 +52,7 @@ final class DigestReport {
     static List<PartitionDigest> parse(String text) {
         List<PartitionDigest> digests = new ArrayList<>();
         try {
-            for (JsonNode digest : JSON.readTree(text)) {
+            for (JsonNode digest : Json.MAPPER.readTree(text)) {
                 List<AppliedPosition> positions = new ArrayList<>();
                 for (JsonNode at : digest.required("positions")) {
                     positions.add(

@@ -1,12 +1,12 @@
 package io.cyxcloud.cli.users;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.cyxcloud.events.identity.AccessKeyRow;
 import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityReply.IdentityRejected;
 import io.cyxcloud.events.identity.UserRow;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,6 @@ import java.util.stream.Stream;
 
 /** Formats users, groups, policies, access keys and rejections as text. Pure. */
 final class UserReport {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private UserReport() {}
 
@@ -131,7 +130,7 @@ final class UserReport {
     }
 
     static String credentialsJson(AccessKeyPair pair) {
-        ObjectNode object = JSON.createObjectNode();
+        ObjectNode object = Json.MAPPER.createObjectNode();
         object.put("accessKey", pair.accessKey());
         object.put("secret", pair.secret());
         return object + "\n";
@@ -144,7 +143,7 @@ final class UserReport {
                     case ENTITY_ALREADY_EXISTS -> ": choose another name, or use the existing one";
                     case NO_SUCH_ENTITY ->
                             ": run 'cyxcloud user list' or 'cyxcloud user group list' to see the"
-                                + " existing names";
+                                    + " existing names";
                     case DELETE_CONFLICT ->
                             ": delete them first ('cyxcloud user key list NAME',"
                                     + " 'cyxcloud user policy list NAME', 'cyxcloud user group"

@@ -3,9 +3,9 @@ package io.cyxcloud.cli.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.events.json.Json;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +51,7 @@ class SimulateCommandTest {
         out.getBuffer().setLength(0);
         assertThat(run(options)).isZero();
         assertThat(out.toString()).isEqualTo(first);
-        JsonNode json = new ObjectMapper().readTree(first);
+        JsonNode json = Json.MAPPER.readTree(first);
         assertThat(json.at("/durability/markovNines").asDouble()).isPositive();
         assertThat(json.at("/repairMs/p99").asLong()).isPositive();
     }

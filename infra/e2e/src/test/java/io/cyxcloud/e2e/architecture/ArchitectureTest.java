@@ -1,6 +1,7 @@
 package io.cyxcloud.e2e.architecture;
 
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
@@ -9,9 +10,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+
+import io.cyxcloud.events.json.Json;
+import io.cyxcloud.server.config.Yaml;
 
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -120,6 +125,21 @@ class ArchitectureTest {
                         ".*\\.(DurableFiles|" + disposable + "|" + syncedAfterwards + ")")
                 .should()
                 .callMethodWhere(target(owner(type(Files.class))).and(target(nameMatching(writes))))
+                .check(CLASSES);
+    }
+
+    @Test
+    void thereIsOneJsonMapperAndOneYamlMapper() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(Json.class, Yaml.class)
+                .should()
+                .callCodeUnitWhere(
+                        target(owner(assignableTo(ObjectMapper.class)))
+                                .and(
+                                        target(
+                                                nameMatching(
+                                                        "<init>|builder|copy|enable|disable|(configure|register|set).*"))))
                 .check(CLASSES);
     }
 

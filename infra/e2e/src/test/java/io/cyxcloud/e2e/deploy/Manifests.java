@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 
+import io.cyxcloud.server.config.Yaml;
 import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1NetworkPolicy;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
@@ -46,10 +45,9 @@ final class Manifests {
 
     static Manifests parse(String yaml) throws IOException {
         return new Manifests(
-                new ObjectMapper(new YAMLFactory())
-                        .readerFor(JsonNode.class).<JsonNode>readValues(yaml).readAll().stream()
-                                .filter(JsonNode::isObject)
-                                .toList());
+                Yaml.MAPPER.readerFor(JsonNode.class).<JsonNode>readValues(yaml).readAll().stream()
+                        .filter(JsonNode::isObject)
+                        .toList());
     }
 
     /** Validates each object against the published Kubernetes schema. */

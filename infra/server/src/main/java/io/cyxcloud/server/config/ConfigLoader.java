@@ -1,11 +1,8 @@
 package io.cyxcloud.server.config;
 
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,20 +20,17 @@ import java.util.TreeMap;
  * order of precedence. Unknown keys and invalid values cause a {@link ConfigException}.
  */
 public final class ConfigLoader {
-    private static final ObjectMapper YAML =
-            new ObjectMapper(new YAMLFactory())
-                    .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
 
     private final Map<String, String> origins = new HashMap<>();
     private final List<ConfigKey> keys = ConfigKey.of(CyxConfig.class);
-    private ObjectNode tree = YAML.createObjectNode();
+    private ObjectNode tree = Yaml.MAPPER.createObjectNode();
     private String fileName = "";
 
     /** Reads keys from a YAML file. */
     public ConfigLoader file(Path file) {
         fileName = file.toString();
         try {
-            JsonNode read = YAML.readTree(Files.readString(file));
+            JsonNode read = Yaml.MAPPER.readTree(Files.readString(file));
             if (read instanceof ObjectNode object) {
                 tree = object;
             } else if (!read.isMissingNode() && !read.isNull()) {
@@ -109,7 +103,7 @@ public final class ConfigLoader {
     /** Returns the keys that are set, as YAML. */
     public String toYaml() {
         try {
-            return YAML.writeValueAsString(tree);
+            return Yaml.MAPPER.writeValueAsString(tree);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
         }

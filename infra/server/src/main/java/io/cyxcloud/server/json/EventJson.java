@@ -1,10 +1,10 @@
 package io.cyxcloud.server.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.Bytes;
@@ -25,7 +25,6 @@ public final class EventJson {
     private static final int BYTES_SHOWN_MAX = 64;
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     private EventJson() {}
 
@@ -44,7 +43,7 @@ public final class EventJson {
         }
         line.set("value", fields);
         try {
-            return MAPPER.writeValueAsString(line);
+            return Json.MAPPER.writeValueAsString(line);
         } catch (com.fasterxml.jackson.core.JsonProcessingException e) {
             throw new IllegalStateException(e);
         }
@@ -93,11 +92,8 @@ public final class EventJson {
         RecordComponent[] parts = record.getClass().getRecordComponents();
         if (parts.length == 1 && parts[0].getName().equals("value")) {
             return render(
-                    part(
-                            record,
-                            parts[
-                                    0])); // Render single-value wrappers, such as ids, as their
-                                          // value.
+                    part(record, parts[0])); // Render single-value wrappers, such as ids, as their
+            // value.
         }
         ObjectNode object = JSON.objectNode();
         if (record.getClass().getInterfaces().length > 0

@@ -2,11 +2,10 @@ package io.cyxcloud.server.logcopy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.logcopy.core.ExportManifest;
@@ -23,10 +22,6 @@ import java.util.function.BiConsumer;
  * The hash-linked manifests of an export. Each step is verified when it is read. Not thread-safe.
  */
 public final class ManifestChain {
-    private static final ObjectMapper JSON =
-            new ObjectMapper()
-                    .enable(SerializationFeature.INDENT_OUTPUT)
-                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.forEvents(LoggedRecord.class);
 
@@ -111,7 +106,11 @@ public final class ManifestChain {
                 archive.find(name)
                         .orElseThrow(() -> new OperatorException(name + " is missing: " + archive));
         try {
-            ExportManifest manifest = JSON.readValue(content, ExportManifest.class);
+            ExportManifest manifest =
+                    Json.MAPPER
+                            .reader()
+                            .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                            .readValue(content, ExportManifest.class);
             if (manifest.format() != ExportManifest.FORMAT || manifest.number() != number) {
                 throw new OperatorException(
                         "%s has format %d and step %d, expected format %d and step %d"
@@ -148,7 +147,7 @@ public final class ManifestChain {
      * @throws OperatorException if another export has written the same step
      */
     public Link add(ExportManifest manifest) throws IOException {
-        byte[] content = JSON.writeValueAsBytes(manifest);
+        byte[] content = Json.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(manifest);
         String name = ExportManifest.manifestName(manifest.number());
         // an existing manifest may be our own, from an attempt whose response was lost
         if (!archive.create(name, content)

@@ -1,8 +1,8 @@
 package io.cyxcloud.server.metrics;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
 
@@ -104,13 +104,12 @@ public final class ProcessMonitor implements AutoCloseable {
 
     /** Atomically writes a Prometheus file-based service discovery target. */
     private static void writeTargetFile(Path file, String address, String kind) throws IOException {
-        ObjectMapper json = new ObjectMapper();
-        ObjectNode group = json.createObjectNode();
+        ObjectNode group = Json.MAPPER.createObjectNode();
         group.putArray("targets").add(address);
         group.putObject("labels").put("role", kind);
         Files.createDirectories(file.getParent());
         Path written = file.resolveSibling(file.getFileName() + ".new");
-        Files.writeString(written, json.createArrayNode().add(group) + "\n");
+        Files.writeString(written, Json.MAPPER.createArrayNode().add(group) + "\n");
         Files.move(
                 written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }

@@ -1,8 +1,9 @@
 package io.cyxcloud.server.metrics;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+
+import io.cyxcloud.events.json.Json;
+import io.cyxcloud.server.config.Yaml;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ public record DeployedQuery(String origin, String expression, String templates) 
         List<DeployedQuery> queries = new ArrayList<>();
         try (Stream<Path> boards = Files.list(DIRECTORY.resolve("grafana"))) {
             for (Path board : boards.toList()) {
-                for (JsonNode panel : new ObjectMapper().readTree(board.toFile()).get("panels")) {
+                for (JsonNode panel : Json.MAPPER.readTree(board.toFile()).get("panels")) {
                     for (JsonNode target : panel.path("targets")) {
                         queries.add(
                                 new DeployedQuery(
@@ -51,9 +52,7 @@ public record DeployedQuery(String origin, String expression, String templates) 
                 }
             }
         }
-        JsonNode alerts =
-                new ObjectMapper(new YAMLFactory())
-                        .readTree(DIRECTORY.resolve("prometheus/alerts.yml").toFile());
+        JsonNode alerts = Yaml.MAPPER.readTree(DIRECTORY.resolve("prometheus/alerts.yml").toFile());
         for (JsonNode group : alerts.get("groups")) {
             for (JsonNode rule : group.get("rules")) {
                 queries.add(

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
 import io.micrometer.core.instrument.Tags;
@@ -42,7 +42,7 @@ class ProcessMonitorTest {
     void start() throws IOException {
         Path target = directory.resolve("metrics/node.json");
         monitor = ProcessMonitor.serve(new CyxConfig.Metrics("127.0.0.1", 0, target), "node", 0);
-        JsonNode targetGroup = new ObjectMapper().readTree(target.toFile()).get(0);
+        JsonNode targetGroup = Json.MAPPER.readTree(target.toFile()).get(0);
         assertThat(targetGroup.get("labels").get("role").asText()).isEqualTo("node");
         address = targetGroup.get("targets").get(0).asText();
     }

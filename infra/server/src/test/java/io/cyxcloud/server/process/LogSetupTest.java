@@ -8,7 +8,8 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.joran.JoranConfigurator;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.cyxcloud.events.json.Json;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +35,7 @@ class LogSetupTest {
             logs.getLogger("io.cyxcloud").info("{} is slow", "n1");
         }
         logs.stop();
-        JsonNode line = new ObjectMapper().readTree(Files.readString(file));
+        JsonNode line = Json.MAPPER.readTree(Files.readString(file));
         assertThat(line.required("formattedMessage").asText()).isEqualTo("n1 is slow");
         assertThat(line.required("mdc").required("request").asText()).isEqualTo("1F2E");
     }

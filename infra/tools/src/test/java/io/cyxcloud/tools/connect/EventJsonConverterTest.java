@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
@@ -59,7 +59,7 @@ class EventJsonConverterTest {
         SchemaAndValue value = converter.toConnectData(topic, record);
 
         assertThat(value.schema()).isEqualTo(Schema.STRING_SCHEMA);
-        JsonNode json = new ObjectMapper().readTree((String) value.value());
+        JsonNode json = Json.MAPPER.readTree((String) value.value());
         assertThat(json.required("type").asText()).isEqualTo("ShardRedirected");
         assertThat(json.required("to").asText()).isEqualTo("b");
         assertThatThrownBy(() -> converter.toConnectData("orders", record))

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.ingest.erasure.Coders;
 import io.cyxcloud.testkit.Seeds;
 
@@ -260,7 +260,7 @@ class ReedSolomonTest {
     private static JsonNode vectors() throws IOException {
         try (InputStream in =
                 ReedSolomonTest.class.getResourceAsStream("/vectors/reed-solomon.json")) {
-            return new ObjectMapper().readTree(Objects.requireNonNull(in));
+            return Json.MAPPER.readTree(Objects.requireNonNull(in));
         }
     }
 }

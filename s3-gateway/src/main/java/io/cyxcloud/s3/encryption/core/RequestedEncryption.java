@@ -1,8 +1,8 @@
 package io.cyxcloud.s3.encryption.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.s3.protocol.core.CustomerKey;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.S3Error;
@@ -19,8 +19,6 @@ public sealed interface RequestedEncryption {
     String KEY_ID = METHOD + "-aws-kms-key-id";
     String CONTEXT = METHOD + "-context";
     String BUCKET_KEY = METHOD + "-bucket-key-enabled";
-
-    JsonMapper JSON = JsonMapper.builder().build();
 
     /** No encryption is specified, so the bucket's default applies. */
     record Unspecified(boolean bucketKey) implements RequestedEncryption {}
@@ -89,7 +87,7 @@ public sealed interface RequestedEncryption {
             return "";
         }
         try {
-            JsonNode pairs = JSON.readTree(Base64.getDecoder().decode(sent));
+            JsonNode pairs = Json.MAPPER.readTree(Base64.getDecoder().decode(sent));
             if (pairs.isObject() && pairs.valueStream().allMatch(JsonNode::isTextual)) {
                 return sent;
             }

@@ -1,9 +1,9 @@
 package io.cyxcloud.s3.inventory.core;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.s3.protocol.core.UriCodec;
 
@@ -94,7 +94,7 @@ public record Inventory(
 
     /** Returns the JSON manifest that lists the data files. */
     public String manifest(List<DataFile> files) {
-        ObjectNode manifest = new ObjectMapper().createObjectNode();
+        ObjectNode manifest = Json.MAPPER.createObjectNode();
         manifest.put("sourceBucket", bucket)
                 .put("destinationBucket", configuration.arn())
                 .put("version", FORMAT_VERSION)

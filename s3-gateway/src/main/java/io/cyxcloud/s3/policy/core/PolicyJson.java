@@ -1,11 +1,9 @@
 package io.cyxcloud.s3.policy.core;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 
@@ -27,12 +25,6 @@ final class PolicyJson {
 
     /** Limits condition values, because matching takes O(pattern * value) time. */
     private static final int CONDITION_CHARS_MAX = 1_024;
-
-    private static final JsonMapper JSON =
-            JsonMapper.builder()
-                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                    .build();
 
     private PolicyJson() {}
 
@@ -66,7 +58,7 @@ final class PolicyJson {
 
     private static JsonNode read(String document) {
         try {
-            return JSON.readTree(document);
+            return Json.STRICT.readTree(document);
         } catch (JsonProcessingException e) {
             throw malformed("Policies must be valid JSON and the first byte must be '{'");
         }

@@ -1,11 +1,9 @@
 package io.cyxcloud.s3.post.core;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
@@ -73,12 +71,6 @@ public record PostPolicy(long expiresMs, List<Condition> conditions, SizeRange s
      */
     private static final List<String> EXEMPT_PREFIXES = List.of("x-ignore-", "x-amz-checksum-");
 
-    private static final JsonMapper JSON =
-            JsonMapper.builder()
-                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                    .build();
-
     public PostPolicy {
         conditions = List.copyOf(conditions);
     }
@@ -92,7 +84,7 @@ public record PostPolicy(long expiresMs, List<Condition> conditions, SizeRange s
     public static PostPolicy parse(String base64) {
         JsonNode root;
         try {
-            root = JSON.readTree(Base64.getMimeDecoder().decode(base64));
+            root = Json.STRICT.readTree(Base64.getMimeDecoder().decode(base64));
         } catch (JsonProcessingException | IllegalArgumentException e) {
             throw invalid("Invalid JSON.");
         } catch (IOException e) {

@@ -3,8 +3,8 @@ package io.cyxcloud.shardstore.hash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.Bytes;
 
 import org.junit.jupiter.api.Test;
@@ -58,7 +58,7 @@ class Blake3Test {
 
     private static JsonNode vectors() {
         try (InputStream in = Blake3Test.class.getResourceAsStream("/vectors/blake3.json")) {
-            return new ObjectMapper().readTree(Objects.requireNonNull(in));
+            return Json.MAPPER.readTree(Objects.requireNonNull(in));
         } catch (IOException e) {
             throw new AssertionError(e);
         }

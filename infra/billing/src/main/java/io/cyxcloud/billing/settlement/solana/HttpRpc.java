@@ -1,7 +1,8 @@
 package io.cyxcloud.billing.settlement.solana;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+
+import io.cyxcloud.events.json.Json;
 
 import java.io.IOException;
 import java.net.URI;
@@ -18,7 +19,6 @@ import java.util.Map;
 public final class HttpRpc implements SolanaRpc, AutoCloseable {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
     private static final int OK = 200;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final URI endpoint;
     private final HttpClient client =
@@ -32,7 +32,7 @@ public final class HttpRpc implements SolanaRpc, AutoCloseable {
     public JsonNode call(String method, List<?> parameters)
             throws IOException, InterruptedException {
         byte[] request =
-                JSON.writeValueAsBytes(
+                Json.MAPPER.writeValueAsBytes(
                         Map.of("jsonrpc", "2.0", "id", 1, "method", method, "params", parameters));
         HttpResponse<byte[]> response =
                 client.send(
@@ -45,7 +45,7 @@ public final class HttpRpc implements SolanaRpc, AutoCloseable {
         if (response.statusCode() != OK) {
             throw new IOException(endpoint.getHost() + " returned HTTP " + response.statusCode());
         }
-        JsonNode json = JSON.readTree(response.body());
+        JsonNode json = Json.MAPPER.readTree(response.body());
         if (json.hasNonNull("error")) {
             throw new IOException(method + ": " + json.at("/error/message").asText());
         }

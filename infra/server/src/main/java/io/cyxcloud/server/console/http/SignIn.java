@@ -1,8 +1,8 @@
 package io.cyxcloud.server.console.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.server.console.core.ConsoleAccessLevel;
 import io.cyxcloud.server.console.core.Sessions;
 import io.cyxcloud.server.console.core.SignInLimiter;
@@ -23,7 +23,6 @@ import java.util.Optional;
  */
 final class SignIn {
     private static final int TOKEN_BYTES = 32;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The result of a sign-in attempt. */
     sealed interface Outcome {
@@ -62,7 +61,7 @@ final class SignIn {
         }
         JsonNode json;
         try {
-            json = JSON.readTree(body);
+            json = Json.MAPPER.readTree(body);
         } catch (IOException e) {
             return new Outcome.Malformed();
         }

@@ -3,10 +3,10 @@ package io.cyxcloud.server.console.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.BucketState.BucketActive;
 import io.cyxcloud.events.value.BucketId;
@@ -100,8 +100,8 @@ class ConsoleRulesTest {
     @Test
     void filterMatchesTopicsAndExactValues() throws Exception {
         JsonNode event =
-                new ObjectMapper()
-                        .readTree("{\"shard\":{\"chunk\":7},\"node\":\"dc1-n1\",\"all\":[\"x\"]}");
+                Json.MAPPER.readTree(
+                        "{\"shard\":{\"chunk\":7},\"node\":\"dc1-n1\",\"all\":[\"x\"]}");
         assertThat(filter(Set.of(Set.of("dc1-n1"))).matches(event)).isTrue();
         assertThat(filter(Set.of(Set.of("dc1-n"))).matches(event)).isFalse();
         assertThat(filter(Set.of(Set.of("none", "x"))).matches(event)).isTrue();

@@ -1,0 +1,23 @@
+package io.cyxcloud.events.json;
+
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+
+/** The only JSON mapper of the project. Thread-safe. */
+public final class Json {
+    /**
+     * Uses Jackson's defaults and must not be reconfigured. For other settings, derive an immutable
+     * {@code reader()} or {@code writer()}.
+     */
+    public static final ObjectMapper MAPPER = new ObjectMapper();
+
+    /** Rejects duplicate keys and trailing content, which would make a policy ambiguous. */
+    public static final ObjectReader STRICT =
+            MAPPER.reader()
+                    .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+    private Json() {}
+}
