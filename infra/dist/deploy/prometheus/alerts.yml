@@ -69,7 +69,7 @@ groups:
             Check the process and its log. One unavailable node, gateway or metadata instance causes no data loss.
             A separate alert fires if data is affected.
       - alert: CyxCloudMetadataBehind
-        expr: max by (instance, table) (cyxcloud_metadata_behind_records) > 10000
+        expr: max by (instance, table) (cyxcloud_metadata_lag_records) > 10000
         for: 2m
         labels: {severity: page}
         annotations:
@@ -142,7 +142,7 @@ groups:
     rules:
       - alert: CyxCloudS3Errors
         expr: >-
-          sum(rate(cyxcloud_s3_requests_seconds_count{outcome=~"server_error|cut_off"}[5m]))
+          sum(rate(cyxcloud_s3_requests_seconds_count{outcome=~"server_error|incomplete"}[5m]))
           / sum(rate(cyxcloud_s3_requests_seconds_count[5m])) > 0.01
         for: 5m
         labels: {severity: page}

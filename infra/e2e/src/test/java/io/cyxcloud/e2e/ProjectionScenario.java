@@ -106,7 +106,7 @@ final class ProjectionScenario {
                                 .allMatch(line -> line.endsWith(" 0")));
         Awaitility.await("the lag metric is zero")
                 .atMost(CATCH_UP_TIMEOUT)
-                .until(() -> metrics().contains("\ncyxcloud_projection_behind_records 0.0\n"));
+                .until(() -> metrics().contains("\ncyxcloud_projection_lag_records 0.0\n"));
     }
 
     private String metrics() throws IOException {

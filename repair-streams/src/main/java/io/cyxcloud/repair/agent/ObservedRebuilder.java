@@ -36,7 +36,7 @@ public record ObservedRebuilder(ShardRebuilder rebuilder, RepairListener listene
         switch (outcome) {
             case Outcome.Rebuilt rebuilt ->
                     listener.onShardResult(task, Result.DONE, rebuilt.sizeBytes());
-            case Outcome.Intact _ -> listener.onShardResult(task, Result.SOUND, 0);
+            case Outcome.Intact _ -> listener.onShardResult(task, Result.INTACT, 0);
             case Outcome.Failed _, Outcome.HashMismatch _ ->
                     listener.onShardResult(task, Result.FAILED, 0);
             case null -> listener.onShardResult(task, Result.FAILED, 0);

@@ -17,7 +17,7 @@ public interface RepairListener {
         /** The shard was rebuilt or copied. */
         DONE,
         /** The target node already had an intact copy. */
-        SOUND,
+        INTACT,
         /** The attempt failed and will be retried. */
         FAILED,
     }

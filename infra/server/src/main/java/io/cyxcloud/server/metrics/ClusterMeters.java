@@ -32,44 +32,25 @@ public final class ClusterMeters {
     private volatile @Nullable ClusterStatus latest;
 
     public ClusterMeters(MeterGroup group) {
-        group.gauge(
-                "cyxcloud.cluster.state",
-                "Cluster state as in 'cyxcloud status'. 0: healthy, 1: degraded, 2: unavailable",
-                Tags.empty(),
-                () -> state.exitStatus());
-        this.chunks =
-                group.multiGauge(
-                        "cyxcloud.cluster.chunks",
-                        "Chunks by storage class, available shards and state");
-        this.nodes = group.multiGauge("cyxcloud.cluster.nodes", "Nodes by health");
-        this.nodeUsed = group.multiGauge("cyxcloud.cluster.node.used.bytes", "Bytes on each node");
-        this.nodeCapacity =
-                group.multiGauge(
-                        "cyxcloud.cluster.node.capacity.bytes", "Bytes each node may store");
+        group.gauge(Metric.CLUSTER_STATE, () -> state.exitStatus());
+        this.chunks = group.multiGauge(Metric.CLUSTER_CHUNKS);
+        this.nodes = group.multiGauge(Metric.CLUSTER_NODES);
+        this.nodeUsed = group.multiGauge(Metric.CLUSTER_NODE_USED_BYTES);
+        this.nodeCapacity = group.multiGauge(Metric.CLUSTER_NODE_CAPACITY_BYTES);
         for (AlertKind kind : AlertKind.values()) {
-            group.gauge(
-                    "cyxcloud.cluster.alerts",
-                    "Active alerts by kind; 'cyxcloud status' shows their messages",
-                    Tags.of("kind", MeterGroup.labelValue(kind)),
-                    () -> alertCount(kind));
+            group.gauge(Metric.CLUSTER_ALERTS, () -> alertCount(kind), kind);
         }
+        gauge(group, Metric.CLUSTER_REPAIRS, status -> status.repairs().size());
         gauge(
                 group,
-                "repairs",
-                "Chunks being repaired or moved, according to the log",
-                status -> status.repairs().size());
-        gauge(
-                group,
-                "objects",
-                "Number of current object versions",
+                Metric.CLUSTER_OBJECTS,
                 status ->
                         status.stored() == null
                                 ? Double.NaN
                                 : (double) status.stored().objectCount());
         gauge(
                 group,
-                "stored.bytes",
-                "Logical size of all objects in bytes",
+                Metric.CLUSTER_STORED_BYTES,
                 status ->
                         status.stored() == null
                                 ? Double.NaN
@@ -85,11 +66,14 @@ public final class ClusterMeters {
         List<Row<?>> health = new ArrayList<>();
         for (NodeHealth one : NodeHealth.values()) {
             long count = status.nodes().stream().filter(n -> n.info().health() == one).count();
-            health.add(Row.of(Tags.of("health", MeterGroup.labelValue(one)), count));
+            health.add(Row.of(Metric.CLUSTER_NODES.tags(one), count));
         }
         nodes.register(health, true);
-        nodeUsed.register(nodeRows(status, NodeStatus::usedBytes), true);
-        nodeCapacity.register(nodeRows(status, NodeStatus::capacityBytes), true);
+        nodeUsed.register(
+                nodeRows(Metric.CLUSTER_NODE_USED_BYTES, status, NodeStatus::usedBytes), true);
+        nodeCapacity.register(
+                nodeRows(Metric.CLUSTER_NODE_CAPACITY_BYTES, status, NodeStatus::capacityBytes),
+                true);
     }
 
     /** Clears the metrics after a failed poll. */
@@ -108,28 +92,21 @@ public final class ClusterMeters {
                 : (double) status.alerts().stream().filter(alert -> alert.kind() == kind).count();
     }
 
-    private void gauge(
-            MeterGroup group,
-            String name,
-            String description,
-            ToDoubleFunction<ClusterStatus> value) {
+    private void gauge(MeterGroup group, Metric metric, ToDoubleFunction<ClusterStatus> value) {
         group.gauge(
-                "cyxcloud.cluster." + name,
-                description,
-                Tags.empty(),
+                metric,
                 () -> {
                     ClusterStatus status = latest;
                     return status == null ? Double.NaN : value.applyAsDouble(status);
                 });
     }
 
-    private static List<Row<?>> nodeRows(ClusterStatus status, ToDoubleFunction<NodeStatus> value) {
+    private static List<Row<?>> nodeRows(
+            Metric metric, ClusterStatus status, ToDoubleFunction<NodeStatus> value) {
         return status.nodes().stream()
                 .filter(node -> node.heartbeat() != null)
                 .<Row<?>>map(node ->
-                        Row.of(
-                                Tags.of("node", node.info().id().value()),
-                                value.applyAsDouble(node)))
+                        Row.of(metric.tags(node.info().id().value()), value.applyAsDouble(node)))
                 .toList();
     }
 
@@ -138,13 +115,8 @@ public final class ClusterMeters {
         for (RedundancySummary.ClassLevels one : redundancy.classes()) {
             for (ChunkCount level : one.levels()) {
                 Tags tags =
-                        Tags.of(
-                                "class",
-                                level.storageClass(),
-                                "left",
-                                String.valueOf(level.availableCount()),
-                                "state",
-                                state(level));
+                        Metric.CLUSTER_CHUNKS.tags(
+                                level.storageClass(), level.availableCount(), state(level));
                 counts.merge(tags, level.chunkCount(), Long::sum);
             }
         }
@@ -155,7 +127,7 @@ public final class ClusterMeters {
 
     private static String state(ChunkCount level) {
         if (level.availableCount() == level.shardCount()) {
-            return "whole";
+            return "healthy";
         }
         if (level.settling()) {
             return "settling";

@@ -7,7 +7,6 @@ import io.cyxcloud.s3.logging.AccessLog;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.request.RequestListener;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 
 import java.util.concurrent.TimeUnit;
@@ -26,69 +25,33 @@ public final class GatewayMeters implements RequestListener {
 
     public GatewayMeters(MeterGroup group) {
         this.requests =
-                new MeterFamily<>(ended ->
+                new MeterFamily<>(labels ->
                         group.timer(
-                                "cyxcloud.s3.requests",
-                                "S3 request latency, from the request headers to the last response"
-                                    + " byte",
-                                Tags.of(
-                                        "operation",
-                                        ended.operation.isEmpty() ? NO_OPERATION : ended.operation,
-                                        "outcome",
-                                        ended.outcome)));
-        this.errors =
-                new MeterFamily<>(code ->
-                        group.counter(
-                                "cyxcloud.s3.errors",
-                                "S3 error responses, by error code",
-                                Tags.of("code", code)));
-        this.received =
-                group.byteCounter(
-                        "cyxcloud.s3.received", "Bytes received in S3 requests", Tags.empty());
-        this.sent =
-                group.byteCounter("cyxcloud.s3.sent", "Bytes sent in S3 responses", Tags.empty());
-        var _ =
-                errors.of(
-                        S3Error.SLOW_DOWN
-                                .code()); // Register the series early so that it reports 0 instead
-                                          // of being absent.
+                                Metric.S3_REQUESTS,
+                                labels.operation.isEmpty() ? NO_OPERATION : labels.operation,
+                                labels.outcome));
+        this.errors = new MeterFamily<>(code -> group.counter(Metric.S3_ERRORS, code));
+        this.received = group.counter(Metric.S3_RECEIVED_BYTES);
+        this.sent = group.counter(Metric.S3_SENT_BYTES);
+        // Register the series early so that it reports 0 instead of being absent.
+        var _ = errors.of(S3Error.SLOW_DOWN.code());
     }
 
     /** Registers the counter of lost access log records. */
     public static void watch(MeterGroup group, AccessLog log) {
-        group.functionCounter(
-                "cyxcloud.s3.access.records.lost",
-                "Access log records that could not be written to cyx.access-log",
-                Tags.empty(),
-                _ -> log.lostCount());
+        group.functionCounter(Metric.S3_ACCESS_RECORDS_LOST, log::lostCount);
     }
 
     /** Registers the gauges of a running gateway. Close the group before the gateway. */
     public static void watch(MeterGroup group, S3Gateway gateway) {
-        group.gauge(
-                "cyxcloud.s3.in.flight",
-                "S3 requests in flight",
-                Tags.empty(),
-                gateway::requestsInFlight);
-        group.gauge(
-                "cyxcloud.s3.in.flight.max",
-                "Limit on S3 requests in flight; further requests are rejected with SlowDown",
-                Tags.empty(),
-                gateway::requestsInFlightMax);
-        group.gauge(
-                "cyxcloud.s3.connections",
-                "Open S3 client connections",
-                Tags.empty(),
-                gateway::connections);
+        group.gauge(Metric.S3_IN_FLIGHT, gateway::requestsInFlight);
+        group.gauge(Metric.S3_IN_FLIGHT_MAX, gateway::requestsInFlightMax);
+        group.gauge(Metric.S3_CONNECTIONS, gateway::connections);
     }
 
     /** Registers the gauge of free chunk buffer memory. */
     public static void watch(MeterGroup group, DataPath path) {
-        group.gauge(
-                "cyxcloud.s3.memory.free.bytes",
-                "Unused part of ingest.bytesInFlightMax; at 0, requests are rejected with SlowDown",
-                Tags.empty(),
-                path::freeBytes);
+        group.gauge(Metric.S3_MEMORY_FREE_BYTES, path::freeBytes);
     }
 
     @Override
@@ -104,7 +67,7 @@ public final class GatewayMeters implements RequestListener {
 
     private static String outcome(AccessRecord request) {
         if (request.responseIncomplete()) {
-            return "cut_off";
+            return "incomplete";
         }
         return request.status() >= 500
                 ? "server_error"

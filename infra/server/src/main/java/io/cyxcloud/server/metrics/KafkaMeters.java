@@ -1,10 +1,7 @@
 package io.cyxcloud.server.metrics;
 
-import io.micrometer.core.instrument.Tags;
-
 import java.lang.management.ManagementFactory;
 import java.util.function.DoubleBinaryOperator;
-import java.util.function.Supplier;
 
 import javax.management.JMException;
 import javax.management.MBeanServer;
@@ -25,75 +22,26 @@ final class KafkaMeters {
     private KafkaMeters() {}
 
     static void bind(MeterGroup group) {
-        sum(
-                group,
-                "producer.records.rate",
-                "Records sent per second by all producers",
-                PRODUCERS,
-                "record-send-rate");
-        sum(
-                group,
-                "producer.errors.rate",
-                "Record sends that failed, per second",
-                PRODUCERS,
-                "record-error-rate");
-        slowest(
-                group,
-                "producer.latency.seconds",
-                "Mean broker acknowledgement latency of the slowest producer",
-                PRODUCERS,
-                "request-latency-avg");
-        slowest(
-                group,
-                "producer.queue.seconds",
-                "Mean time that records wait in the send buffer of the slowest producer",
-                PRODUCERS,
-                "record-queue-time-avg");
-        sum(
-                group,
-                "consumer.records.rate",
-                "Records consumed per second by all consumers",
-                FETCHERS,
-                "records-consumed-rate");
-        gauge(
-                group,
-                "consumer.lag.records",
-                "Largest consumer lag on any partition, in records",
+        sum(group, Metric.KAFKA_PRODUCER_RECORDS_RATE, PRODUCERS, "record-send-rate");
+        sum(group, Metric.KAFKA_PRODUCER_ERRORS_RATE, PRODUCERS, "record-error-rate");
+        slowest(group, Metric.KAFKA_PRODUCER_LATENCY_SECONDS, PRODUCERS, "request-latency-avg");
+        slowest(group, Metric.KAFKA_PRODUCER_QUEUE_SECONDS, PRODUCERS, "record-queue-time-avg");
+        sum(group, Metric.KAFKA_CONSUMER_RECORDS_RATE, FETCHERS, "records-consumed-rate");
+        group.gauge(
+                Metric.KAFKA_CONSUMER_LAG_RECORDS,
                 () -> read(FETCHERS, "records-lag-max", Math::max));
-        slowest(
-                group,
-                "streams.process.seconds",
-                "Mean record processing time of the slowest stream thread",
-                STREAM_THREADS,
-                "process-latency-avg");
-        slowest(
-                group,
-                "streams.commit.seconds",
-                "Mean commit time of the slowest stream thread",
-                STREAM_THREADS,
-                "commit-latency-avg");
-        sum(
-                group,
-                "streams.threads.failed",
-                "Stream threads that have failed since startup",
-                STREAMS,
-                "failed-stream-threads");
+        slowest(group, Metric.KAFKA_STREAMS_PROCESS_SECONDS, STREAM_THREADS, "process-latency-avg");
+        slowest(group, Metric.KAFKA_STREAMS_COMMIT_SECONDS, STREAM_THREADS, "commit-latency-avg");
+        sum(group, Metric.KAFKA_STREAMS_THREADS_FAILED, STREAMS, "failed-stream-threads");
     }
 
-    private static void sum(
-            MeterGroup group, String name, String description, String beans, String attribute) {
-        gauge(group, name, description, () -> read(beans, attribute, Double::sum));
+    private static void sum(MeterGroup group, Metric metric, String beans, String attribute) {
+        group.gauge(metric, () -> read(beans, attribute, Double::sum));
     }
 
     /** Registers the maximum of a millisecond attribute, converted to seconds. */
-    private static void slowest(
-            MeterGroup group, String name, String description, String beans, String attribute) {
-        gauge(group, name, description, () -> read(beans, attribute, Math::max) / 1_000);
-    }
-
-    private static void gauge(
-            MeterGroup group, String name, String description, Supplier<Number> value) {
-        group.gauge("cyxcloud.kafka." + name, description, Tags.empty(), value);
+    private static void slowest(MeterGroup group, Metric metric, String beans, String attribute) {
+        group.gauge(metric, () -> read(beans, attribute, Math::max) / 1_000);
     }
 
     /** Aggregates an attribute over all matching clients. Clients without a value count as 0. */

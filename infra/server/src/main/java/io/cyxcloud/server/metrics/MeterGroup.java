@@ -6,21 +6,19 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 
 /**
  * The meters of one role. Closing the group unregisters them, so the role can restart in the same
- * process. Label values must come from bounded sets, such as nodes or partitions, and never from
- * bucket or key names. Thread-safe.
+ * process. Each method takes one value for each of the metric's labels. Thread-safe.
  */
 public final class MeterGroup implements AutoCloseable {
     /**
@@ -28,24 +26,8 @@ public final class MeterGroup implements AutoCloseable {
      * buckets.
      */
     private static final Duration[] BUCKETS =
-            List.of(
-                            500,
-                            1_000,
-                            2_500,
-                            5_000,
-                            10_000,
-                            25_000,
-                            50_000,
-                            100_000,
-                            250_000,
-                            500_000,
-                            1_000_000,
-                            2_500_000,
-                            5_000_000,
-                            10_000_000,
-                            30_000_000)
-                    .stream()
-                    .map(us -> Duration.ofNanos(us * 1_000L))
+            DoubleStream.of(0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1e3, 2.5e3, 5e3, 1e4, 3e4)
+                    .mapToObj(ms -> Duration.ofNanos((long) (ms * 1e6)))
                     .toArray(Duration[]::new);
 
     private final MeterRegistry registry;
@@ -59,60 +41,54 @@ public final class MeterGroup implements AutoCloseable {
         this.beforeScrapes = beforeScrapes;
     }
 
-    /** Converts an enum constant to a label value, for example NOT_OWNER to {@code not_owner}. */
-    static String labelValue(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT);
-    }
-
-    Counter counter(String name, String description, Tags tags) {
-        return track(Counter.builder(name).description(description).tags(tags).register(registry));
-    }
-
-    Counter byteCounter(String name, String description, Tags tags) {
+    Counter counter(Metric metric, Object... labelValues) {
         return track(
-                Counter.builder(name)
-                        .description(description)
-                        .baseUnit("bytes")
-                        .tags(tags)
+                Counter.builder(metric.meterName(Metric.Type.COUNTER))
+                        .description(metric.description())
+                        .tags(metric.tags(labelValues))
                         .register(registry));
     }
 
-    void gauge(String name, String description, Tags tags, Supplier<Number> value) {
+    /** Registers a counter whose value is maintained elsewhere. */
+    void functionCounter(Metric metric, DoubleSupplier value, Object... labelValues) {
         var _ =
                 track(
-                        Gauge.builder(name, value)
-                                .description(description)
-                                .tags(tags)
+                        FunctionCounter.builder(
+                                        metric.meterName(Metric.Type.COUNTER),
+                                        this,
+                                        _ -> value.getAsDouble())
+                                .description(metric.description())
+                                .tags(metric.tags(labelValues))
+                                .register(registry));
+    }
+
+    void gauge(Metric metric, Supplier<Number> value, Object... labelValues) {
+        var _ =
+                track(
+                        Gauge.builder(metric.meterName(Metric.Type.GAUGE), value)
+                                .description(metric.description())
+                                .tags(metric.tags(labelValues))
                                 .strongReference(true)
                                 .register(registry));
     }
 
-    Timer timer(String name, String description, Tags tags) {
-        return track(
-                Timer.builder(name)
-                        .description(description)
-                        .tags(tags)
-                        .serviceLevelObjectives(BUCKETS)
-                        .register(registry));
-    }
-
     /** Registers a gauge whose label combinations change over time. */
-    MultiGauge multiGauge(String name, String description) {
+    MultiGauge multiGauge(Metric metric) {
         MultiGauge multiGauge =
-                MultiGauge.builder(name).description(description).register(registry);
+                MultiGauge.builder(metric.meterName(Metric.Type.GAUGE))
+                        .description(metric.description())
+                        .register(registry);
         multiGauges.add(multiGauge);
         return multiGauge;
     }
 
-    /** Registers a counter whose value is maintained elsewhere. */
-    void functionCounter(
-            String name, String description, Tags tags, ToDoubleFunction<MeterGroup> value) {
-        var _ =
-                track(
-                        FunctionCounter.builder(name, this, value)
-                                .description(description)
-                                .tags(tags)
-                                .register(registry));
+    Timer timer(Metric metric, Object... labelValues) {
+        return track(
+                Timer.builder(metric.meterName(Metric.Type.HISTOGRAM))
+                        .description(metric.description())
+                        .tags(metric.tags(labelValues))
+                        .serviceLevelObjectives(BUCKETS)
+                        .register(registry));
     }
 
     /** Registers an action to run before each scrape. The action may block for up to a second. */

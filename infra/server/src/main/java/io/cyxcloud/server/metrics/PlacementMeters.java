@@ -22,16 +22,11 @@ public final class PlacementMeters implements QueryListener {
 
     public PlacementMeters(MeterGroup group) {
         this.queries =
-                new MeterFamily<>(answered ->
+                new MeterFamily<>(labels ->
                         group.timer(
-                                "cyxcloud.metadata.queries",
-                                "Metadata query latency, including the wait for the fold to catch"
-                                    + " up with the log",
-                                Tags.of(
-                                        "question",
-                                        answered.query.getSimpleName(),
-                                        "outcome",
-                                        MeterGroup.labelValue(answered.outcome))));
+                                Metric.METADATA_QUERIES,
+                                labels.query.getSimpleName(),
+                                labels.outcome));
     }
 
     /**
@@ -39,14 +34,8 @@ public final class PlacementMeters implements QueryListener {
      * the instance.
      */
     public static void watch(MeterGroup group, PlacementService service) {
-        MultiGauge applied =
-                group.multiGauge(
-                        "cyxcloud.metadata.applied.offset",
-                        "Last applied offset of each partition that this instance serves");
-        MultiGauge lag =
-                group.multiGauge(
-                        "cyxcloud.metadata.behind.records",
-                        "Records in the log that the partition has not yet applied");
+        MultiGauge applied = group.multiGauge(Metric.METADATA_APPLIED_OFFSET);
+        MultiGauge lag = group.multiGauge(Metric.METADATA_LAG_RECORDS);
         group.beforeScrape(() -> {
             List<PartitionProgress> progress = service.progress(PROGRESS_TIMEOUT);
             applied.register(
@@ -71,10 +60,6 @@ public final class PlacementMeters implements QueryListener {
     }
 
     private static Tags tags(PartitionProgress partition) {
-        return Tags.of(
-                "table",
-                MeterGroup.labelValue(partition.table()),
-                "partition",
-                String.valueOf(partition.partition()));
+        return Metric.METADATA_LAG_RECORDS.tags(partition.table(), partition.partition());
     }
 }

@@ -1,7 +1,5 @@
 package io.cyxcloud.server.metrics;
 
-import io.micrometer.core.instrument.Tags;
-
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
@@ -16,10 +14,7 @@ public final class ProjectionMeters {
      */
     public static void watch(MeterGroup group, Supplier<OptionalLong> lag) {
         group.gauge(
-                "cyxcloud.projection.behind.records",
-                "Records in the log that are not yet applied to the PostgreSQL tables; NaN if"
-                    + " unknown",
-                Tags.empty(),
+                Metric.PROJECTION_LAG_RECORDS,
                 () -> {
                     OptionalLong known = lag.get();
                     return known.isPresent() ? known.getAsLong() : Double.NaN;

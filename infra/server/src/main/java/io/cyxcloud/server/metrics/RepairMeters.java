@@ -3,7 +3,6 @@ package io.cyxcloud.server.metrics;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.repair.agent.RepairListener;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 
 import java.util.concurrent.TimeUnit;
@@ -19,36 +18,14 @@ public final class RepairMeters implements RepairListener {
     private final MeterFamily<Task, Counter> written;
 
     public RepairMeters(MeterGroup group) {
-        group.gauge(
-                "cyxcloud.repair.under.way",
-                "Chunks that this agent is currently repairing or moving",
-                Tags.empty(),
-                inFlight::get);
-        this.chunks =
-                group.timer(
-                        "cyxcloud.repair.chunks",
-                        "Duration of chunk repairs and moves, regardless of outcome",
-                        Tags.empty());
+        group.gauge(Metric.REPAIR_IN_FLIGHT, inFlight::get);
+        this.chunks = group.timer(Metric.REPAIR_CHUNKS);
         this.shards =
-                new MeterFamily<>(ended ->
-                        group.counter(
-                                "cyxcloud.repair.shards",
-                                "Shard rebuilds and moves, by outcome",
-                                Tags.of(
-                                        "task",
-                                        MeterGroup.labelValue(ended.task),
-                                        "outcome",
-                                        MeterGroup.labelValue(ended.result))));
-        this.written =
-                new MeterFamily<>(task ->
-                        group.byteCounter(
-                                "cyxcloud.repair.written",
-                                "Shard bytes written by rebuilds and moves",
-                                Tags.of("task", MeterGroup.labelValue(task))));
-        for (Task task :
-                Task
-                        .values()) { // Register the series early so that they report 0 instead of
-                                     // being absent.
+                new MeterFamily<>(
+                        labels -> group.counter(Metric.REPAIR_SHARDS, labels.task, labels.result));
+        this.written = new MeterFamily<>(task -> group.counter(Metric.REPAIR_WRITTEN_BYTES, task));
+        // Register the series early so that they report 0 instead of being absent.
+        for (Task task : Task.values()) {
             var _ = written.of(task);
             for (Result result : Result.values()) {
                 var _ = shards.of(new ShardLabels(task, result));

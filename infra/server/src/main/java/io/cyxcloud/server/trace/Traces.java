@@ -115,7 +115,7 @@ public final class Traces implements AutoCloseable {
                     query.getSimpleName(),
                     durationNs,
                     Attributes.empty(),
-                    outcome == QueryListener.Outcome.ANSWERED ? null : outcome.name());
+                    outcome == QueryListener.Outcome.DONE ? null : outcome.name());
         };
     }
 

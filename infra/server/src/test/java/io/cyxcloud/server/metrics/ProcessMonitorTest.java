@@ -8,12 +8,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
-import io.micrometer.core.instrument.Tags;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,6 +25,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -96,13 +98,30 @@ class ProcessMonitorTest {
     @Test
     void closingGroupRemovesItsMeters() throws Exception {
         MeterGroup group = monitor.meters().group();
-        group.counter("cyxcloud.test.things", "Things", Tags.of("kind", "x")).increment(3);
+        group.counter(Metric.S3_ERRORS, "x").increment(3);
         assertThat(get("metrics").body())
-                .contains("cyxcloud_test_things_total{kind=\"x\"} 3.0")
+                .contains("cyxcloud_s3_errors_total{code=\"x\"} 3.0")
                 .contains("# HELP jvm_memory_used_bytes")
                 .contains("cyxcloud_kafka_producer_records_rate");
         group.close();
-        assertThat(get("metrics").body()).doesNotContain("cyxcloud_test_things");
+        assertThat(get("metrics").body()).doesNotContain("cyxcloud_s3_errors");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void scrapeShowsDocumentedNameAndLabels(Metric metric) {
+        Object[] values = metric.labels().toArray();
+        MeterGroup group = monitor.meters().group();
+        switch (metric.type()) {
+            case COUNTER -> group.counter(metric, values).increment();
+            case GAUGE -> group.gauge(metric, () -> 1, values);
+            case HISTOGRAM -> group.timer(metric, values).record(Duration.ZERO);
+        }
+        String series =
+                metric.prometheusName() + (metric.type() == Metric.Type.HISTOGRAM ? "_count" : "");
+        Exposition scrape = Exposition.parse(monitor.meters().scrape());
+        assertThat(scrape.has(series)).as(series).isTrue();
+        assertThat(scrape.labels(series)).containsExactlyInAnyOrderElementsOf(metric.labels());
     }
 
     @Test

@@ -40,8 +40,7 @@ public record ObservedRoute(MetadataRoute route, QueryListener listener) impleme
             var _ =
                     waiting.whenComplete((_, failure) -> {
                         if (failure == null || waiting.isCancelled()) {
-                            Outcome outcome =
-                                    failure == null ? Outcome.ANSWERED : Outcome.UNAVAILABLE;
+                            Outcome outcome = failure == null ? Outcome.DONE : Outcome.UNAVAILABLE;
                             TraceContext.within(
                                     trace, () -> notifyListener(query, outcome, startNs));
                         }
@@ -69,7 +68,7 @@ public record ObservedRoute(MetadataRoute route, QueryListener listener) impleme
                         ? Outcome.NOT_OWNER
                         : response instanceof UnavailableResponse
                                 ? Outcome.UNAVAILABLE
-                                : Outcome.ANSWERED;
+                                : Outcome.DONE;
         notifyListener(query, outcome, startNs);
         return response;
     }

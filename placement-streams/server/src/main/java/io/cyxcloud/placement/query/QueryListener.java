@@ -8,7 +8,7 @@ public interface QueryListener {
     /** The outcome of a query. */
     enum Outcome {
         /** The query was served. */
-        ANSWERED,
+        DONE,
         /** Another instance owns the partition. */
         NOT_OWNER,
         /** The query timed out or failed. */

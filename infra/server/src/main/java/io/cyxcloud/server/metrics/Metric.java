@@ -1,0 +1,177 @@
+package io.cyxcloud.server.metrics;
+
+import io.micrometer.core.instrument.Tags;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The catalogue of CyxCloud's Prometheus metrics. The metrics reference is generated from it. Label
+ * values must come from bounded sets, such as nodes or partitions, and never from bucket or key
+ * names.
+ */
+public enum Metric {
+    S3_REQUESTS(
+            Type.HISTOGRAM,
+            "operation outcome",
+            "S3 request latency, from the request headers to the last response byte"),
+    S3_ERRORS(Type.COUNTER, "code", "S3 error responses, by error code"),
+    S3_RECEIVED_BYTES(Type.COUNTER, "", "Bytes received in S3 requests"),
+    S3_SENT_BYTES(Type.COUNTER, "", "Bytes sent in S3 responses"),
+    S3_ACCESS_RECORDS_LOST(
+            Type.COUNTER, "", "Access log records that could not be written to cyx.access-log"),
+    S3_IN_FLIGHT(Type.GAUGE, "", "S3 requests in flight"),
+    S3_IN_FLIGHT_MAX(
+            Type.GAUGE,
+            "",
+            "Limit on S3 requests in flight; further requests are rejected with SlowDown"),
+    S3_CONNECTIONS(Type.GAUGE, "", "Open S3 client connections"),
+    S3_MEMORY_FREE_BYTES(
+            Type.GAUGE,
+            "",
+            "Unused part of ingest.bytesInFlightMax; at 0, requests are rejected with SlowDown"),
+    CLUSTER_STATE(
+            Type.GAUGE,
+            "",
+            "Cluster state as in 'cyxcloud status'. 0: healthy, 1: degraded, 2: unavailable"),
+    CLUSTER_CHUNKS(
+            Type.GAUGE,
+            "class available state",
+            "Chunks by storage class, available shards and state"),
+    CLUSTER_NODES(Type.GAUGE, "health", "Nodes by health"),
+    CLUSTER_NODE_USED_BYTES(Type.GAUGE, "node", "Bytes stored on each node"),
+    CLUSTER_NODE_CAPACITY_BYTES(Type.GAUGE, "node", "Storage capacity of each node"),
+    CLUSTER_ALERTS(
+            Type.GAUGE, "kind", "Active alerts by kind; 'cyxcloud status' shows their messages"),
+    CLUSTER_REPAIRS(Type.GAUGE, "", "Chunks being repaired or moved, according to the log"),
+    CLUSTER_OBJECTS(Type.GAUGE, "", "Number of current object versions"),
+    CLUSTER_STORED_BYTES(Type.GAUGE, "", "Logical size of all objects"),
+    METADATA_QUERIES(
+            Type.HISTOGRAM,
+            "query outcome",
+            "Metadata query latency, including the wait for the fold to catch up with the log"),
+    METADATA_APPLIED_OFFSET(
+            Type.GAUGE,
+            "table partition",
+            "Last applied offset of each partition that this instance serves"),
+    METADATA_LAG_RECORDS(
+            Type.GAUGE,
+            "table partition",
+            "Records in the log that the partition has not yet applied"),
+    NODE_OPERATIONS(
+            Type.HISTOGRAM,
+            "node operation outcome",
+            "Shard operation latency, excluding network time"),
+    NODE_WRITTEN_BYTES(Type.COUNTER, "node", "Shard bytes written"),
+    NODE_READ_BYTES(Type.COUNTER, "node", "Shard bytes read"),
+    NODE_CAPACITY_BYTES(Type.GAUGE, "node", "Storage capacity of the node"),
+    NODE_USED_BYTES(Type.GAUGE, "node", "Size of the node's segment files, including garbage"),
+    NODE_IN_FLIGHT(Type.GAUGE, "node", "Shard requests in flight"),
+    NODE_DISK_STATE(
+            Type.GAUGE,
+            "node",
+            "Disk health. 0: all disks are healthy, 1: a disk is degraded, 2: no disk is writable"),
+    NODE_CORRUPT_SHARDS(Type.COUNTER, "node", "Corrupt shards found by scrubbing"),
+    NODE_REJECTED(
+            Type.COUNTER,
+            "node reason",
+            "Requests and connections rejected before any disk access, by reason"),
+    REPAIR_IN_FLIGHT(Type.GAUGE, "", "Chunks that this agent is currently repairing or moving"),
+    REPAIR_CHUNKS(Type.HISTOGRAM, "", "Duration of chunk repairs and moves, regardless of outcome"),
+    REPAIR_SHARDS(Type.COUNTER, "task outcome", "Shard rebuilds and moves, by outcome"),
+    REPAIR_WRITTEN_BYTES(Type.COUNTER, "task", "Shard bytes written by rebuilds and moves"),
+    PROJECTION_LAG_RECORDS(
+            Type.GAUGE,
+            "",
+            "Records in the log that are not yet applied to the PostgreSQL tables; NaN if unknown"),
+    RELAY_NODES(Type.GAUGE, "", "Storage nodes reachable through this relay"),
+    RELAY_CONNECTIONS(Type.GAUGE, "", "Open relayed connections to storage nodes"),
+    RELAY_FORWARDED_BYTES(Type.COUNTER, "direction", "Bytes forwarded, by direction"),
+    RELAY_REJECTED(Type.COUNTER, "reason", "Connections that the relay rejected, by reason"),
+    KAFKA_PRODUCER_RECORDS_RATE(Type.GAUGE, "", "Records sent per second by all producers"),
+    KAFKA_PRODUCER_ERRORS_RATE(Type.GAUGE, "", "Record sends that failed, per second"),
+    KAFKA_PRODUCER_LATENCY_SECONDS(
+            Type.GAUGE, "", "Mean broker acknowledgement latency of the slowest producer"),
+    KAFKA_PRODUCER_QUEUE_SECONDS(
+            Type.GAUGE,
+            "",
+            "Mean time that records wait in the send buffer of the slowest producer"),
+    KAFKA_CONSUMER_RECORDS_RATE(Type.GAUGE, "", "Records consumed per second by all consumers"),
+    KAFKA_CONSUMER_LAG_RECORDS(Type.GAUGE, "", "Largest consumer lag on any partition, in records"),
+    KAFKA_STREAMS_PROCESS_SECONDS(
+            Type.GAUGE, "", "Mean record processing time of the slowest stream thread"),
+    KAFKA_STREAMS_COMMIT_SECONDS(Type.GAUGE, "", "Mean commit time of the slowest stream thread"),
+    KAFKA_STREAMS_THREADS_FAILED(Type.GAUGE, "", "Stream threads that have failed since startup");
+
+    /** The Prometheus metric type. Histograms measure seconds. */
+    public enum Type {
+        COUNTER,
+        GAUGE,
+        HISTOGRAM
+    }
+
+    private final Type type;
+    private final String labels;
+    private final String description;
+
+    Metric(Type type, String labels, String description) {
+        this.type = type;
+        this.labels = labels;
+        this.description = description;
+    }
+
+    public Type type() {
+        return type;
+    }
+
+    public List<String> labels() {
+        return labels.isEmpty() ? List.of() : List.of(labels.split(" "));
+    }
+
+    public String description() {
+        return description;
+    }
+
+    /**
+     * Returns the name that a scrape shows. A histogram appends {@code _bucket}, {@code _count} or
+     * {@code _sum} to it.
+     */
+    public String prometheusName() {
+        return meterName(type).replace('.', '_')
+                + switch (type) {
+                    case COUNTER -> "_total";
+                    case GAUGE -> "";
+                    case HISTOGRAM -> "_seconds";
+                };
+    }
+
+    /**
+     * Returns the Micrometer name, after checking that the meter being built has the declared type.
+     */
+    String meterName(Type registeredAs) {
+        if (registeredAs != type) {
+            throw new IllegalArgumentException(this + " is a " + type + ", not a " + registeredAs);
+        }
+        return "cyxcloud." + name().toLowerCase(Locale.ROOT).replace('_', '.');
+    }
+
+    /**
+     * Pairs the values with {@link #labels()}, in order. An enum constant becomes its name in lower
+     * case.
+     */
+    Tags tags(Object... values) {
+        List<String> names = labels();
+        if (values.length != names.size()) {
+            throw new IllegalArgumentException(this + " needs a value for each of " + names);
+        }
+        Tags tags = Tags.empty();
+        for (int i = 0; i < values.length; i++) {
+            String value =
+                    values[i] instanceof Enum<?> constant
+                            ? constant.name().toLowerCase(Locale.ROOT)
+                            : values[i].toString();
+            tags = tags.and(names.get(i), value);
+        }
+        return tags;
+    }
+}
