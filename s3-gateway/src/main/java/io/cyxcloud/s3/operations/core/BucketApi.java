@@ -53,12 +53,12 @@ final class BucketApi {
                             Operation.LIST_BUCKETS,
                             PROBE.implemented(
                                             "?bucket-region ?continuation-token ?max-buckets"
-                                                + " ?prefix")
+                                                    + " ?prefix")
                                     .rejected("?max-directory-buckets", DIRECTORY_REASON)),
                     implemented("CreateBucket", "PUT /b", Operation.CREATE_BUCKET, CREATE)
                             .remarks(
                                     "with an ACL, ownership and tags; repeating it succeeds only"
-                                        + " with the same settings"),
+                                            + " with the same settings"),
                     implemented("HeadBucket", "HEAD /b", Operation.HEAD_BUCKET, OWNER.and(PROBE)),
                     implemented("DeleteBucket", "DELETE /b", Operation.DELETE_BUCKET, OWNER)
                             .remarks("aborts incomplete multipart uploads"),
@@ -67,7 +67,7 @@ final class BucketApi {
                                     "GET /b?location",
                                     Operation.GET_BUCKET_LOCATION,
                                     OWNER.and(PROBE))
-                            .remarks("see Regions in OPERATIONS.md"),
+                            .remarks("the region that the bucket was created in"),
                     implemented(
                                     "ListObjects",
                                     "GET /b",
@@ -200,7 +200,7 @@ final class BucketApi {
                                     BucketDocuments.NOTIFICATION)
                             .remarks(
                                     "topics and queues are the [operator's"
-                                        + " targets](#notifications)"),
+                                            + " targets](s3-compatibility.md#notifications)"),
                     get(
                             "GetBucketInventoryConfiguration",
                             "inventory&id={id}",
@@ -221,7 +221,7 @@ final class BucketApi {
                                     BucketDocuments.INVENTORY)
                             .remarks(
                                     "CSV or Avro, to a bucket of the same owner; see"
-                                        + " [Inventories](#inventories)"),
+                                            + " [Inventory](s3-compatibility.md#inventory)"),
                     delete(
                             "DeleteBucketInventoryConfiguration",
                             "inventory&id={id}",

@@ -1,6 +1,4 @@
-package io.cyxcloud.s3.protocol.core;
-
-import static org.assertj.core.api.Assertions.assertThat;
+package io.cyxcloud.e2e.docs;
 
 import static java.util.stream.Collectors.joining;
 
@@ -9,54 +7,40 @@ import io.cyxcloud.s3.operations.core.Member;
 import io.cyxcloud.s3.operations.core.Route;
 import io.cyxcloud.s3.operations.core.S3Api;
 
-import org.junit.jupiter.api.Test;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Generates the tables of docs/S3-COMPATIBILITY.md from {@link S3Api}, and fails if they differ.
- */
-class CompatibilityDocumentTest {
-    private static final Path DOCUMENT = Path.of("../docs/S3-COMPATIBILITY.md");
-    private static final String BEGIN = "<!-- BEGIN generated tables -->\n";
-    private static final String END = "<!-- END generated tables -->\n";
-
+/** Renders the gateway's table of S3 operations and request members. */
+final class S3OperationsPage {
     /** Longer lists of operations are replaced by their count. */
     private static final int OPERATIONS_NAMED_MAX = 6;
 
     private record Treatment(String treatment, String reason, List<String> operations) {}
 
-    @Test
-    void tablesAreCurrent() throws IOException {
-        String stored = Files.readString(DOCUMENT);
-        String current =
-                stored.substring(0, stored.indexOf(BEGIN) + BEGIN.length())
-                        + operations()
-                        + members()
-                        + stored.substring(stored.indexOf(END));
-        if (Boolean.getBoolean("docs.accept")) {
-            Files.writeString(DOCUMENT, current);
-        }
-        assertThat(Files.readString(DOCUMENT))
-                .withFailMessage("%s is stale. Run this test with -Ddocs.accept=true.", DOCUMENT)
-                .isEqualTo(current);
-    }
+    private S3OperationsPage() {}
 
-    private static String operations() {
-        StringBuilder table = new StringBuilder("## Operations\n\n");
-        table.append(row("operation", "request", "supported", "remarks"));
-        table.append(row("---", "---", "---", "---"));
-        for (ApiOperation api : S3Api.OPERATIONS) {
-            table.append(row(api.name(), request(api.route()), support(api), api.remarks()));
-        }
-        return table.toString();
+    static String render() {
+        return new Page("S3 operations")
+                .paragraph(
+                        "[S3 compatibility](s3-compatibility.md) explains the states and the"
+                            + " behaviour of each feature. `b` is a bucket and `k` a key.")
+                .heading(2, "Operations")
+                .table(
+                        List.of("operation", "request", "supported", "remarks"),
+                        S3Api.OPERATIONS.stream()
+                                .map(api ->
+                                        List.of(
+                                                api.name(),
+                                                request(api.route()),
+                                                support(api),
+                                                api.remarks()))
+                                .toList())
+                .heading(2, "Request members that are not implemented")
+                .table(List.of("members", "operations", "treatment", "note"), members())
+                .toString();
     }
 
     private static String request(Route route) {
@@ -81,7 +65,7 @@ class CompatibilityDocumentTest {
     }
 
     /** Members with the same treatment in the same operations share a row. */
-    private static String members() {
+    private static List<List<String>> members() {
         Map<String, Map<Member, List<String>>> byName = new TreeMap<>();
         for (ApiOperation api : S3Api.OPERATIONS) {
             api.members()
@@ -102,19 +86,16 @@ class CompatibilityDocumentTest {
                                                 treatment(member), member.reason(), operations),
                                         _ -> new ArrayList<>())
                                 .add("`" + (name.endsWith("-") ? name + "*" : name) + "`")));
-        StringBuilder table =
-                new StringBuilder("\n## Request members that are not implemented\n\n");
-        table.append(row("members", "operations", "treatment", "note"));
-        table.append(row("---", "---", "---", "---"));
+        List<List<String>> table = new ArrayList<>();
         rows.forEach((key, names) -> {
             int count = key.operations().size();
             String operations =
                     count > OPERATIONS_NAMED_MAX
                             ? count + " operations"
                             : String.join(", ", key.operations());
-            table.append(row(String.join(", ", names), operations, key.treatment(), key.reason()));
+            table.add(List.of(String.join(", ", names), operations, key.treatment(), key.reason()));
         });
-        return table.toString();
+        return table;
     }
 
     private static String treatment(Member member) {
@@ -126,9 +107,5 @@ class CompatibilityDocumentTest {
                 : member.values().stream()
                         .map(value -> value.isEmpty() ? "empty" : "`" + value + "`")
                         .collect(joining(" or ", "rejected unless ", ""));
-    }
-
-    private static String row(String... cells) {
-        return "| " + String.join(" | ", cells) + " |\n";
     }
 }
