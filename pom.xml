@@ -30,6 +30,7 @@
     <module>infra/cli</module>
     <module>perf</module>
     <module>infra/dist</module>
+    <module>infra/testkit/cluster</module>
     <module>infra/e2e</module>
   </modules>
 
@@ -89,6 +90,9 @@
       <dependency><groupId>io.cyxcloud</groupId><artifactId>simulator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>perf</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-cluster</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><version>1.11.0-alpha</version></dependency>
+      <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>2.0.5</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-api</artifactId><version>${kafka.version}</version></dependency>

@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Checks that dashboards and alerts use existing label values. {@code RoundTripIT} checks that a
- * real cluster exports the metrics.
+ * Checks that dashboards and alerts use existing label values. {@code MetricsIT} checks that a real
+ * cluster exports the metrics.
  */
 class DeployedQueryTest {
     @Test
@@ -47,7 +47,7 @@ class DeployedQueryTest {
                 new DeployedQuery(
                         "panel",
                         "sum by (sort) (rate(cyxcloud_x_total{kind=\"b\",sort=\"c\"}[5m])) /"
-                            + " cyxcloud_y",
+                                + " cyxcloud_y",
                         "{{size}}");
         assertThat(query.unknownNames(exposition))
                 .containsExactly(

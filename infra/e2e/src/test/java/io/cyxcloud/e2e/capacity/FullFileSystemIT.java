@@ -1,0 +1,258 @@
+package io.cyxcloud.e2e.capacity;
+
+import static io.cyxcloud.e2e.capacity.FullCluster.assertFull;
+import static io.cyxcloud.e2e.capacity.FullCluster.eventually;
+import static io.cyxcloud.e2e.capacity.FullCluster.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.events.access.AccessRecord;
+import io.cyxcloud.events.log.EventTail;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.shardstore.engine.log.SpaceReserve;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import software.amazon.awssdk.core.async.AsyncRequestBody;
+import software.amazon.awssdk.core.async.AsyncResponseTransformer;
+import software.amazon.awssdk.services.s3.S3AsyncClient;
+import software.amazon.awssdk.services.s3.model.ObjectLockLegalHoldStatus;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * A whole development cluster on one small file system, which fills up with objects, then nearly
+ * with a foreign file, then completely. Needs root, to mount a tmpfs.
+ */
+@Tag("faults")
+final class FullFileSystemIT {
+    private static final int SIZE = 4 << 20;
+    private static final int MIB = 1 << 20;
+
+    @Test
+    void theClusterServesReadsAndDeletesAndRecovers(@TempDir Path mount) throws Exception {
+        execute("mount", "-t", "tmpfs", "-o", "size=320m", "tmpfs", mount.toString());
+        try {
+            Path data = mount.resolve("data");
+            Path filler = mount.resolve("filler");
+            List<String> keys;
+            String lockedVersion;
+            try (TestCluster cluster = TestCluster.start(data, "dev.nodeCapacity=0");
+                    TestBucketClient objects = new TestBucketClient(cluster, "full");
+                    S3AsyncClient s3 = cluster.client()) {
+                objects.createBucket();
+                cluster.awaitHealthy(14);
+                lockedVersion = putLockedNoncurrentVersion(s3);
+                keys = fillNodes(data, objects);
+            }
+            fillCompletely(filler);
+            try (TestCluster cluster = TestCluster.start(data, "dev.nodeCapacity=0");
+                    TestBucketClient objects = new TestBucketClient(cluster, "full");
+                    S3AsyncClient s3 = cluster.client()) {
+                trimAfterRestart(data, objects, s3, keys);
+                assertThat(
+                                s3.getObject(
+                                                b ->
+                                                        b.bucket("locked")
+                                                                .key("key")
+                                                                .versionId(lockedVersion),
+                                                AsyncResponseTransformer.toBytes())
+                                        .join()
+                                        .asByteArray())
+                        .isEqualTo(TestBucketClient.content("locked", SIZE));
+                Files.delete(filler);
+                nearlyFullBroker(data, filler, objects, keys);
+                completelyFullBroker(filler, objects, keys);
+                exhaustedReserve(cluster, filler, objects, keys);
+                writesResume(cluster, filler, objects);
+                for (String key : keys) {
+                    assertThat(objects.get(key))
+                            .as(key)
+                            .isEqualTo(TestBucketClient.content(key, SIZE));
+                }
+                assertThat(run(data, "verify", "--deep")).contains(": 0 differences");
+            }
+        } finally {
+            execute("umount", "--lazy", mount.toString());
+        }
+    }
+
+    private static String putLockedNoncurrentVersion(S3AsyncClient s3) {
+        s3.createBucket(b -> b.bucket("locked").objectLockEnabledForBucket(true)).join();
+        String version =
+                s3.putObject(
+                                b ->
+                                        b.bucket("locked")
+                                                .key("key")
+                                                .objectLockLegalHoldStatus(
+                                                        ObjectLockLegalHoldStatus.ON),
+                                AsyncRequestBody.fromBytes(
+                                        TestBucketClient.content("locked", SIZE)))
+                        .join()
+                        .versionId();
+        s3.deleteObject(b -> b.bucket("locked").key("key")).join();
+        return version;
+    }
+
+    private static List<String> fillNodes(Path data, TestBucketClient objects) {
+        List<String> keys = FullCluster.fill(objects, "o", SIZE);
+        eventually(
+                "status reports full nodes",
+                () -> assertThat(run(data, "status")).contains("disks are full", "history trim"));
+        assertFull(TestBucketClient.rejection(() -> objects.put("small", 10)), "disks are full");
+        return keys;
+    }
+
+    private static void trimAfterRestart(
+            Path data, TestBucketClient objects, S3AsyncClient s3, List<String> keys) {
+        String deleted = keys.getFirst();
+        eventually(
+                "reads after the restart",
+                () ->
+                        assertThat(objects.get(deleted))
+                                .isEqualTo(TestBucketClient.content(deleted, SIZE)));
+        String asOf = Instant.now().toString();
+        Runnable readPast =
+                () ->
+                        s3.getObject(
+                                        b ->
+                                                b.bucket("full")
+                                                        .key(deleted)
+                                                        .overrideConfiguration(c ->
+                                                                c.putHeader("x-cyx-as-of", asOf)),
+                                        AsyncResponseTransformer.toBytes())
+                                .join();
+        readPast.run();
+        while (keys.size() > 4) {
+            objects.delete(keys.removeFirst());
+        }
+        assertFull(TestBucketClient.rejection(() -> objects.put("new", SIZE)), "full");
+        assertThat(run(data, "history", "trim", "--keep", "0s")).contains("--yes");
+        readPast.run();
+
+        assertThat(run(data, "history", "trim", "--keep", "0s", "--yes"))
+                .contains("history now starts at", "MiB freed, 0 of 14 nodes full");
+
+        assertThat(TestBucketClient.rejection(readPast).statusCode()).isEqualTo(400);
+        eventually("writes after the trim", () -> objects.put("new", SIZE));
+    }
+
+    private static void nearlyFullBroker(
+            Path data, Path filler, TestBucketClient objects, List<String> keys)
+            throws IOException {
+        eventually(
+                "healthy, with the reserve restored",
+                () -> {
+                    assertThat(data.resolve("broker").resolve(SpaceReserve.FILE_NAME)).exists();
+                    assertThat(run(data, "status")).contains("HEALTHY");
+                });
+        leaveFree(filler, 90);
+        assertThat(run(data, "status")).contains("DEGRADED", "will be rejected");
+        objects.put("small", 10);
+
+        leaveFree(filler, 20);
+        eventually(
+                "writes are rejected",
+                () ->
+                        assertFull(
+                                TestBucketClient.rejection(() -> objects.put("small", 10)),
+                                "metadata log"));
+        assertThat(run(data, "status", "--json")).containsIgnoringCase("broker_disk_low");
+        assertThat(run(data, "doctor")).containsPattern("PROBLEM +broker disk");
+        assertThat(objects.get("small")).hasSize(10);
+        objects.delete(keys.removeFirst());
+    }
+
+    private static void completelyFullBroker(
+            Path filler, TestBucketClient objects, List<String> keys) throws IOException {
+        fillCompletely(filler);
+        String key = keys.removeFirst();
+        eventually(
+                "reads on a completely full disk",
+                () -> assertThat(objects.get(key)).isEqualTo(TestBucketClient.content(key, SIZE)));
+        eventually("deletes on a completely full disk", () -> objects.delete(key));
+        assertFull(TestBucketClient.rejection(() -> objects.put("small", 10)), "metadata log");
+    }
+
+    /** Another program takes the released reserves too, until Kafka halts. */
+    private static void exhaustedReserve(
+            TestCluster cluster, Path filler, TestBucketClient objects, List<String> keys)
+            throws IOException {
+        long pid = cluster.roles().pid("broker");
+        eventually(
+                "the broker halts",
+                () -> {
+                    fillCompletely(filler);
+                    assertThat(cluster.roles().pid("broker")).isNotEqualTo(pid);
+                });
+        try (FileChannel file = FileChannel.open(filler, StandardOpenOption.WRITE)) {
+            file.truncate(file.size() - 16 * MIB);
+        }
+        String key = keys.getFirst();
+        eventually(
+                "the broker returns by itself",
+                () -> assertThat(objects.get(key)).isEqualTo(TestBucketClient.content(key, SIZE)));
+    }
+
+    private static void writesResume(TestCluster cluster, Path filler, TestBucketClient objects)
+            throws IOException {
+        assertFull(TestBucketClient.rejection(() -> objects.put("not-logged", 10)), "metadata log");
+        Files.delete(filler);
+        eventually("writes when space is back", () -> objects.put("after-recovery", SIZE));
+        eventually(
+                "the access log resumes",
+                () ->
+                        assertThat(accessLog(cluster))
+                                .contains("after-recovery")
+                                .doesNotContain("not-logged"));
+    }
+
+    private static String accessLog(TestCluster cluster) {
+        KafkaAccess kafka = KafkaAccess.of(cluster.roles().ports().bootstrapServers());
+        StringBuilder records = new StringBuilder();
+        EventTail<AccessRecord> tail =
+                new EventTail<>(kafka, Topics.ACCESS_LOG, EventTail.From.BEGINNING);
+        try {
+            tail.drain((_, _, request) -> records.append(request));
+        } finally {
+            tail.closeIdle();
+        }
+        return records.toString();
+    }
+
+    private static void leaveFree(Path filler, int mib) throws IOException {
+        try (OutputStream out = append(filler)) {
+            while (Files.getFileStore(filler).getUsableSpace() > (long) mib * MIB) {
+                out.write(new byte[MIB]);
+            }
+        }
+    }
+
+    private static void fillCompletely(Path filler) {
+        assertThatThrownBy(() -> leaveFree(filler, -1)).hasMessageContaining("No space left");
+    }
+
+    private static OutputStream append(Path file) throws IOException {
+        return Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    }
+
+    private static void execute(String... command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as("%s (needs root): %s", List.of(command), output).isZero();
+    }
+}

@@ -1,0 +1,55 @@
+package io.cyxcloud.e2e.capacity;
+
+import static io.cyxcloud.e2e.capacity.FullCluster.eventually;
+import static io.cyxcloud.e2e.capacity.FullCluster.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** Nodes that reach their configured capacity, with all data in their open segments. */
+@Tag("faults")
+final class FullNodesIT {
+    private static final int SIZE = 4 << 20;
+
+    @Test
+    void erasureAndTheAutomaticTrimFreeSpace(@TempDir Path directory) throws Exception {
+        Path data = directory.resolve("data");
+        try (TestCluster cluster =
+                        TestCluster.start(
+                                data,
+                                "dev.nodeCapacity=4MiB",
+                                "placement.autoTrimPercent=85",
+                                "placement.autoTrimKeep=0s");
+                TestBucketClient objects = new TestBucketClient(cluster, "full")) {
+            objects.createBucket();
+            cluster.awaitHealthy(14);
+
+            // The shards of a rejected upload must not stay until its lease ends.
+            FullCluster.assertFull(
+                    TestBucketClient.rejection(() -> objects.put("huge", 12 * SIZE)),
+                    "disks are full");
+            eventually("space of the rejected upload", () -> objects.put("first", 8 * SIZE));
+
+            List<String> keys = FullCluster.fill(objects, "a", SIZE);
+            assertThat(run(data, "object", "erase", "full", "first", "--yes")).contains("erased");
+            eventually("space of the erased object", () -> objects.put("second", 7 * SIZE));
+
+            keys.addAll(FullCluster.fill(objects, "b", SIZE));
+            objects.delete("second");
+            eventually("space of the deleted object", () -> objects.put("third", 4 * SIZE));
+
+            for (String key : keys) {
+                assertThat(objects.get(key)).as(key).isEqualTo(TestBucketClient.content(key, SIZE));
+            }
+        }
+    }
+}

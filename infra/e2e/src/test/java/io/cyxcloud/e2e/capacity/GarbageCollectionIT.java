@@ -1,0 +1,96 @@
+package io.cyxcloud.e2e.capacity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.e2e.support.GarbageChecker;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.shardstore.engine.ShardEngine;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Overwrites and deletes objects, aborts an upload, and stops a gateway during a write. With a
+ * short history window and lease, the nodes must end up with exactly the referenced shards,
+ * according to both the log and their own indexes.
+ */
+@Tag("faults")
+class GarbageCollectionIT {
+    private static final int SIZE = 300_000;
+    private static final Duration COLLECTION_TIMEOUT = Duration.ofMinutes(2);
+
+    @Test
+    void deletesOnlyUnreferencedShards(@TempDir Path directory) throws Exception {
+        Map<NodeId, Set<ShardId>> kept;
+        Map<String, Path> directories = new HashMap<>();
+        try (TestCluster cluster =
+                        TestCluster.start(
+                                directory.resolve("data"),
+                                "ingest.lease=8s",
+                                "placement.unplacedRetention=10s",
+                                "placement.horizon=2s");
+                TestBucketClient objects = new TestBucketClient(cluster, "garbage", 4)) {
+            objects.createBucket();
+            cluster.awaitHealthy(14);
+            // Reads would report the shards lost with the gateway, and repair would rebuild them
+            // after the check.
+            cluster.roles().stop("repair");
+            for (int i = 0; i < 9; i++) {
+                objects.put("o" + i, SIZE + i);
+            }
+            objects.put("o0", SIZE);
+            objects.put("o1", 100); // Overwritten by an inline object.
+            objects.delete("o2");
+            objects.delete("o3");
+            objects.abortUpload("u", SIZE);
+            CompletableFuture<?> interrupted = objects.createOnly("cut", 40 << 20);
+            GarbageChecker garbage =
+                    new GarbageChecker(
+                            KafkaAccess.of("127.0.0.1:" + cluster.roles().ports().broker()));
+            Awaitility.await("the large write has begun")
+                    .atMost(COLLECTION_TIMEOUT)
+                    .until(() -> garbage.holdsOrphan() || interrupted.isDone());
+            cluster.roles().stop("gateway");
+            cluster.roles().start("gateway");
+            Awaitility.await("garbage is collected")
+                    .atMost(COLLECTION_TIMEOUT)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(garbage::isCollected);
+            garbage.assertNothingLiveWasDeleted();
+            for (String key : objects.keys()) {
+                int size = key.equals("o1") ? 100 : key.equals("cut") ? 40 << 20 : size(key);
+                assertThat(objects.get(key)).as(key).isEqualTo(TestBucketClient.content(key, size));
+            }
+            assertThat(objects.keys()).contains("o0", "o1", "o4", "o8").doesNotContain("o2", "u");
+            kept = garbage.shardsByNode();
+            List<String> names = cluster.nodeNames();
+            names.forEach(name -> directories.put(name, cluster.roles().nodeDirectory(name)));
+        }
+        for (Map.Entry<String, Path> one : directories.entrySet()) {
+            Set<ShardId> stored = new HashSet<>();
+            ShardEngine.readIndex(one.getValue(), stored::add);
+            assertThat(stored)
+                    .as(one.getKey())
+                    .isEqualTo(kept.getOrDefault(new NodeId(one.getKey()), Set.of()));
+        }
+    }
+
+    private static int size(String key) {
+        return key.equals("o0") ? SIZE : SIZE + Integer.parseInt(key.substring(1));
+    }
+}

@@ -1,0 +1,106 @@
+package io.cyxcloud.e2e.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.SharedCluster;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/** Copies files to and from a bucket with the CLI. */
+@ExtendWith(SharedCluster.class)
+class TransferCommandsIT {
+    private static final String BUCKET = "s3://files";
+    private static final int MULTIPART_BYTES = 40_000_000;
+
+    @TempDir private Path directory;
+    private final String data;
+
+    TransferCommandsIT(TestCluster cluster) {
+        this.data = cluster.directory().toString();
+    }
+
+    @Test
+    void copiesMirrorsListsAndRemoves() throws IOException {
+        Path tree = directory.resolve("tree");
+        write(tree.resolve("large"), MULTIPART_BYTES);
+        write(tree.resolve("a b/\u00e4"), 1_000);
+        write(tree.resolve("a b/empty"), 0);
+        var _ = cli("mb", BUCKET);
+        assertThat(cli("ls")).contains("files");
+        copySingleFile(tree);
+        String remote = BUCKET + "/copied";
+        assertThat(cli("cp", "-r", tree.toString(), remote)).contains("3 of 3 files copied");
+        assertThat(cli("ls", remote + "/")).contains("copied/a b/", "40,000,000  copied/large");
+        assertThat(cli("ls", "-r", remote).lines()).hasSize(3);
+
+        Path back = directory.resolve("back");
+        assertThat(cli("mirror", remote, back.toString())).contains("3 of 3 files copied");
+        assertThat(back.resolve("large")).hasSameBinaryContentAs(tree.resolve("large"));
+        assertThat(back.resolve("a b/\u00e4")).hasSameBinaryContentAs(tree.resolve("a b/\u00e4"));
+        assertThat(cli("mirror", remote, back.toString())).contains("0 of 0", "3 unchanged");
+
+        write(back.resolve("a b/new"), 10);
+        Files.delete(back.resolve("large"));
+        assertThat(cli("mirror", "--delete", "--dry-run", back.toString(), remote).lines())
+                .containsExactly("copy a b/new", "delete large");
+        assertThat(cli("mirror", "--delete", back.toString(), remote))
+                .contains("1 of 1 files copied", "2 unchanged, 1 deleted");
+        assertThat(cli("cp", "-r", remote, BUCKET + "/again")).contains("3 of 3 files copied");
+
+        copyDirect(back, remote);
+
+        assertThat(cli("rm", "-r", remote)).contains("3 deleted");
+        assertThat(cli("ls", "-r", remote)).isEmpty();
+        assertThat(
+                        Commands.output(
+                                1, "mirror", "--delete", remote, back.toString(), "--data", data))
+                .contains("refusing to delete everything");
+        assertThat(back.resolve("a b/new")).exists();
+    }
+
+    /** Uses {@code --direct}, which bypasses the cluster's gateway. */
+    private void copyDirect(Path tree, String remote) throws IOException {
+        write(tree.resolve("direct"), 3_000_000);
+        assertThat(cli("mirror", tree.toString(), remote, "--direct"))
+                .contains("1 of 1", "3 unchanged");
+        Path back = directory.resolve("direct");
+        assertThat(cli("cp", remote + "/direct", back.toString(), "--json"))
+                .contains("\"copied\":1,\"failed\":0,\"bytes\":3000000");
+        assertThat(back).hasSameBinaryContentAs(tree.resolve("direct"));
+        assertThat(cli("rm", remote + "/direct", "--direct", "--json")).contains("{\"deleted\":1}");
+        Files.delete(tree.resolve("direct"));
+    }
+
+    private void copySingleFile(Path tree) {
+        Path file = tree.resolve("a b/\u00e4");
+        assertThat(cli("cp", file.toString(), BUCKET + "/one/")).contains("1 of 1 files copied");
+        Path back = directory.resolve("one");
+        assertThat(cli("cp", BUCKET + "/one/\u00e4", back.toString())).contains("1 of 1");
+        assertThat(back).hasSameBinaryContentAs(file);
+        assertThat(cli("rm", BUCKET + "/one/\u00e4")).contains("1 deleted");
+        assertThat(Commands.output(1, "rm", BUCKET + "/one/\u00e4", "--data", data))
+                .contains("there is no such object");
+    }
+
+    private static void write(Path file, int size) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.write(file, TestBucketClient.content(file.getFileName().toString(), size));
+    }
+
+    private String cli(String... arguments) {
+        String[] all = Arrays.copyOf(arguments, arguments.length + 2);
+        all[arguments.length] = "--data";
+        all[arguments.length + 1] = data;
+        return Commands.output(all);
+    }
+}

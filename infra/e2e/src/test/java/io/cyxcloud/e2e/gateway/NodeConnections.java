@@ -1,0 +1,34 @@
+package io.cyxcloud.e2e.gateway;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+
+/** Captures this process's log messages about new connections to nodes. */
+final class NodeConnections implements AutoCloseable {
+    private final Logger logger =
+            (Logger) LoggerFactory.getLogger("io.cyxcloud.shardstore.client.NodeConnection");
+    private final ListAppender<ILoggingEvent> events = new ListAppender<>();
+
+    NodeConnections() {
+        events.start();
+        logger.addAppender(events);
+    }
+
+    /** Returns one message per connection, which names its transport. */
+    List<String> messages() {
+        return List.copyOf(events.list).stream()
+                .map(ILoggingEvent::getFormattedMessage)
+                .filter(message -> message.contains(" over "))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        logger.detachAppender(events);
+    }
+}

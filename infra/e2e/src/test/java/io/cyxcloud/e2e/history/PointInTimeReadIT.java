@@ -1,0 +1,125 @@
+package io.cyxcloud.e2e.history;
+
+import static io.cyxcloud.testkit.cluster.TestBucketClient.content;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.events.log.EventTail;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.testkit.cluster.SharedCluster;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.core.async.AsyncResponseTransformer;
+import software.amazon.awssdk.services.s3.S3AsyncClient;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Tests reads and listings as of a past time or log position. */
+@ExtendWith(SharedCluster.class)
+class PointInTimeReadIT {
+    private final TestCluster cluster;
+    private final TestBucketClient objects;
+    private final S3AsyncClient s3;
+    private final String bucket;
+
+    PointInTimeReadIT(TestCluster cluster, TestBucketClient objects) {
+        this.cluster = cluster;
+        this.objects = objects;
+        this.s3 = objects.client();
+        this.bucket = objects.name();
+    }
+
+    /** Reads past versions of both an inline object and a sharded object. */
+    @Test
+    void servesPointInTimeReads() {
+        byte[] small = content(5_000);
+        byte[] large = content(300_000);
+        objects.put("past/small", small);
+        objects.put("past/large", large);
+        Instant then = Instant.now();
+        Awaitility.await().until(() -> Instant.now().isAfter(then.plusMillis(5)));
+        objects.put("past/small", content(6_000));
+        s3.deleteObject(b -> b.bucket(bucket).key("past/large")).join();
+        objects.put("past/later", content(10));
+        assertThat(getAsOf("past/small", then.toString())).isEqualTo(small);
+        assertThat(getAsOf("past/large", "" + then.toEpochMilli())).isEqualTo(large);
+        assertThat(objects.get("past/small")).hasSize(6_000);
+        assertThat(objects.keys("past/")).containsExactly("past/later", "past/small");
+        assertThat(
+                        s3
+                                .listObjectsV2(b ->
+                                        b.bucket(bucket)
+                                                .prefix("past/")
+                                                .overrideConfiguration(asOf(then.toString())))
+                                .join()
+                                .contents()
+                                .stream()
+                                .map(S3Object::key))
+                .containsExactly("past/large", "past/small");
+        LogPosition commit = commitOf("past/large");
+        assertThat(getAsOf("past/large", commit.partition() + "@" + commit.offset()))
+                .isEqualTo(large);
+        for (String time :
+                List.of(
+                        "yesterday",
+                        "2020-01-01T00:00:00Z",
+                        "2120-01-01T00:00:00Z",
+                        commit.partition() + "@1000000000",
+                        "1000000@0")) {
+            assertThatThrownBy(() -> getAsOf("past/small", time))
+                    .as(time)
+                    .hasCauseInstanceOf(S3Exception.class)
+                    .cause()
+                    .extracting(e -> ((S3Exception) e).awsErrorDetails().errorCode())
+                    .isEqualTo("InvalidArgument");
+        }
+    }
+
+    /** Returns the log position of a key's last commit. */
+    private LogPosition commitOf(String key) {
+        LogPosition[] at = {null};
+        EventTail<ObjectCommand> tail =
+                new EventTail<>(
+                        KafkaAccess.of("127.0.0.1:" + cluster.roles().ports().broker()),
+                        Topics.OBJECT_COMMANDS,
+                        EventTail.From.BEGINNING);
+        try {
+            tail.drain((position, _, command) -> {
+                if (command instanceof CommitObject commit && commit.key().equals(key)) {
+                    at[0] = position;
+                }
+            });
+        } finally {
+            tail.closeIdle();
+        }
+        return Optional.ofNullable(at[0]).orElseThrow();
+    }
+
+    private byte[] getAsOf(String key, String time) {
+        return s3.getObject(
+                        b -> b.bucket(bucket).key(key).overrideConfiguration(asOf(time)),
+                        AsyncResponseTransformer.toBytes())
+                .join()
+                .asByteArrayUnsafe();
+    }
+
+    private static Consumer<AwsRequestOverrideConfiguration.Builder> asOf(String time) {
+        return request -> request.putHeader("x-cyx-as-of", time);
+    }
+}

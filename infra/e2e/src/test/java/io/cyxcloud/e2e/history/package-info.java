@@ -1,0 +1,5 @@
+/** End-to-end tests of point-in-time reads, restores and erasure. */
+@NullMarked
+package io.cyxcloud.e2e.history;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,194 @@
+package io.cyxcloud.e2e.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.log.EventTail;
+import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.node.NodeEvent;
+import io.cyxcloud.events.node.NodeEvent.NodeJoined;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.process.ChildProcess;
+import io.cyxcloud.shardstore.kafka.EventLogHeartbeats;
+import io.cyxcloud.testkit.cluster.TestBroker;
+
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Kills, stops and restarts the embedded broker, which runs as a child process. */
+@Tag("faults")
+class BrokerRestartIT {
+    @TempDir private static Path directory;
+
+    private static TestBroker broker;
+
+    @BeforeAll
+    static void start() throws Exception {
+        broker = TestBroker.start(directory);
+    }
+
+    @AfterAll
+    static void stop() {
+        broker.close();
+    }
+
+    @Test
+    void recordsSurviveBrokerCrashAndReadersResume() throws Exception {
+        NodeEvent event =
+                new NodeJoined(
+                        new NodeId("n1"),
+                        new NodeLocation("dc1", "r1"),
+                        new NodeEndpoint("127.0.0.1", 7001),
+                        1,
+                        5);
+        EventLogHeartbeats heartbeats = new EventLogHeartbeats(BrokerLink.access(broker.kafka()));
+        List<Long> received = new CopyOnWriteArrayList<>();
+        var _ =
+                heartbeats.subscribe(
+                        new NodeId("n1"), heartbeat -> received.add(heartbeat.sequence()));
+        sendHeartbeat("n1", 1);
+        sendHeartbeat("n2", 2);
+        await().atMost(Duration.ofSeconds(60)).until(() -> received.equals(List.of(1L)));
+        try (EventLog log =
+                new EventLog(
+                        BrokerLink.access(broker.kafka()), "it", EventLog.Limits.LOW_LATENCY)) {
+            log.append(Topics.NODE_EVENTS, RecordKeys.ofText("n1"), event).get();
+        }
+        broker.process().kill();
+        broker.restart();
+        EventTail<NodeEvent> tail =
+                new EventTail<>(
+                        BrokerLink.access(broker.kafka()),
+                        Topics.NODE_EVENTS,
+                        EventTail.From.BEGINNING);
+        List<NodeEvent> read = new ArrayList<>();
+        tail.drain((_, _, value) -> read.add(value));
+        tail.closeIdle();
+        assertThat(read).containsExactly(event);
+        sendHeartbeat("n1", 3);
+        await().atMost(Duration.ofSeconds(60)).until(() -> received.equals(List.of(1L, 3L)));
+        heartbeats.close();
+    }
+
+    @Test
+    void abortsCrashInterruptedTransactionOnAllPartitions() throws Exception {
+        int partitions = 4;
+        Producer<byte[], byte[]> interrupted = transactional("cut-off", Duration.ofSeconds(1));
+        interrupted.beginTransaction();
+        for (int p = 0; p < partitions; p++) {
+            interrupted.send(record(p, "half")).get();
+        }
+        broker.process().kill();
+        broker.restart();
+        try (Producer<byte[], byte[]> next = transactional("next", Duration.ofSeconds(60))) {
+            next.beginTransaction();
+            for (int p = 0; p < partitions; p++) {
+                var _ = next.send(record(p, "whole"));
+            }
+            next.commitTransaction();
+        }
+        assertThat(readCommitted(partitions))
+                .containsExactlyInAnyOrder("0 whole", "1 whole", "2 whole", "3 whole");
+        interrupted.close(Duration.ZERO);
+    }
+
+    @Test
+    void exitsCleanlyWhenParentRequestsStop() throws Exception {
+        ChildProcess process = broker.process();
+        process.requestStop();
+        await().atMost(Duration.ofSeconds(60)).until(() -> !process.isAlive());
+        assertThat(process.exit().get()).isZero();
+        broker.restart();
+    }
+
+    private Producer<byte[], byte[]> transactional(String id, Duration timeout) {
+        Properties properties =
+                BrokerLink.access(broker.kafka())
+                        .with(
+                                Map.of(
+                                        "transactional.id",
+                                        id,
+                                        "transaction.timeout.ms",
+                                        Math.toIntExact(timeout.toMillis())));
+        Producer<byte[], byte[]> producer =
+                new KafkaProducer<>(
+                        properties, new ByteArraySerializer(), new ByteArraySerializer());
+        producer.initTransactions();
+        return producer;
+    }
+
+    private static ProducerRecord<byte[], byte[]> record(int partition, String text) {
+        return new ProducerRecord<>(
+                Topics.PLACEMENTS.name(), partition, null, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Reads as many committed records as there are partitions, each as "partition text". */
+    private List<String> readCommitted(int partitions) {
+        List<String> read = new ArrayList<>();
+        try (Consumer<byte[], byte[]> consumer = broker.reader(Topics.PLACEMENTS, partitions)) {
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> {
+                        consumer.poll(Duration.ofMillis(200))
+                                .forEach(r ->
+                                        read.add(
+                                                r.partition()
+                                                        + " "
+                                                        + new String(
+                                                                r.value(),
+                                                                StandardCharsets.UTF_8)));
+                        return read.size() >= partitions;
+                    });
+        }
+        return read;
+    }
+
+    private void sendHeartbeat(String node, long sequence) throws Exception {
+        NodeEndpoint endpoint = new NodeEndpoint("127.0.0.1", 7001);
+        Heartbeat heartbeat =
+                new Heartbeat(
+                        new NodeId(node),
+                        new NodeLocation("dc1", "r1"),
+                        endpoint,
+                        1,
+                        0,
+                        0,
+                        1,
+                        sequence,
+                        "",
+                        "test",
+                        1,
+                        "",
+                        0,
+                        0,
+                        0,
+                        0);
+        try (EventLog log =
+                new EventLog(
+                        BrokerLink.access(broker.kafka()), "it", EventLog.Limits.LOW_LATENCY)) {
+            log.append(Topics.HEARTBEATS, RecordKeys.ofText(node), heartbeat).get();
+        }
+    }
+}

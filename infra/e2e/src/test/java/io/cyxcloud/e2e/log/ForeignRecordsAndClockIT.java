@@ -1,0 +1,249 @@
+package io.cyxcloud.e2e.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.placement.runtime.KafkaEmittedOffsets;
+import io.cyxcloud.server.broker.RetentionBackstop;
+import io.cyxcloud.server.logcopy.ArchiveDirectory;
+import io.cyxcloud.server.quarantine.QuarantineLog;
+import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.TestBroker;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.tools.archive.LogImport;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import software.amazon.awssdk.core.ResponseBytes;
+import software.amazon.awssdk.core.async.AsyncResponseTransformer;
+import software.amazon.awssdk.services.s3.S3AsyncClient;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+/** A real cluster survives foreign records on every topic and a wrong clock, across a restart. */
+@Tag("faults")
+class ForeignRecordsAndClockIT {
+    private static final String BUCKET = "survivor";
+    private static final int SIZE = 100_000;
+    private static final Duration WAIT_MAX = Duration.ofSeconds(60);
+    private static final long MONTH_MS = Duration.ofDays(30).toMillis();
+    private static final long YEAR_MS = Duration.ofDays(365).toMillis();
+
+    @TempDir private Path directory;
+
+    @Test
+    void clusterKeepsServingAndAlertsUntilAcknowledged() throws Exception {
+        List<String> foreign;
+        try (TestCluster cluster = TestCluster.start(data());
+                TestBucketClient objects = new TestBucketClient(cluster, BUCKET);
+                ForeignProducer producer = new ForeignProducer(kafka(cluster))) {
+            // Log time is a month old, as after a month of downtime.
+            producer.setLogTime(System.currentTimeMillis() - MONTH_MS);
+            objects.createBucket();
+            objects.put("before", SIZE);
+            asOfReadsSurvive(cluster, objects, () -> null);
+
+            producer.writeEverywhere();
+            producer.deleteOnWrongPartition(new BucketId(UUID.randomUUID()), "before");
+            producer.writeTransactions(
+                    List.of(
+                            Topics.BUCKET_COMMANDS,
+                            Topics.IDENTITY_COMMANDS,
+                            Topics.OBJECT_COMMANDS,
+                            Topics.PLACEMENTS));
+            foreign = producer.written();
+            assertThat(objects.keys()).contains("before");
+            assertThat(cli(0, "user", "list")).doesNotContain("unavailable");
+            objects.put("after", SIZE);
+            await().atMost(WAIT_MAX)
+                    .untilAsserted(() ->
+                            assertThat(quarantined()).containsExactlyInAnyOrderElementsOf(foreign));
+        }
+
+        try (TestCluster cluster = TestCluster.start(data());
+                TestBucketClient objects = new TestBucketClient(cluster, BUCKET);
+                ForeignProducer producer = new ForeignProducer(kafka(cluster))) {
+            assertThat(objects.get("before")).isEqualTo(TestBucketClient.content("before", SIZE));
+            assertThat(objects.get("after")).isEqualTo(TestBucketClient.content("after", SIZE));
+            assertThat(cli(1, "status"))
+                    .contains(foreign.size() + " foreign records", "30 days ahead of log time");
+            assertThat(cli(0, "quarantine", "show", foreign.get(2)))
+                    .contains("hello", "cyx-event-id");
+            otherReadersSkipForeignRecords(cluster);
+
+            assertThat(cli(0, "quarantine", "ack"))
+                    .contains(foreign.size() + " quarantined records");
+            assertThat(cli(0, "clock", "confirm")).startsWith("Confirmed");
+            awaitHealthy();
+            assertThat(quarantined()).isEmpty();
+
+            asOfReadsSurvive(
+                    cluster,
+                    objects,
+                    () -> {
+                        producer.stampObjectPartitions(System.currentTimeMillis() + YEAR_MS);
+                        return null;
+                    });
+            awaitHealthy();
+            replayMatches();
+            retentionPassesARecordFromTheFuture(kafka(cluster), producer);
+
+            producer.writeNewer(Topics.IDENTITY_COMMANDS);
+            awaitUpgradeAlert(kafka(cluster));
+            assertThat(cli(2, "status")).contains("upgrade all metadata instances");
+        }
+    }
+
+    private static void asOfReadsSurvive(
+            TestCluster cluster, TestBucketClient objects, Callable<?> fault) throws Exception {
+        objects.putText("history", "old", "STANDARD");
+        Instant then = Instant.now();
+        await().until(() -> Instant.now().isAfter(then.plusMillis(2)));
+        objects.putText("history", "new", "STANDARD");
+        fault.call();
+        objects.put("streamed", SIZE);
+        try (S3AsyncClient s3 = cluster.client()) {
+            ResponseBytes<GetObjectResponse> past =
+                    s3.getObject(
+                                    b ->
+                                            b.bucket(BUCKET)
+                                                    .key("history")
+                                                    .overrideConfiguration(o ->
+                                                            o.putHeader(
+                                                                    "x-cyx-as-of",
+                                                                    then.toString())),
+                                    AsyncResponseTransformer.toBytes())
+                            .join();
+            assertThat(past.asUtf8String()).isEqualTo("old");
+        }
+    }
+
+    private void otherReadersSkipForeignRecords(TestCluster cluster) throws Exception {
+        KafkaEmittedOffsets last = new KafkaEmittedOffsets(kafka(cluster));
+        assertThat(last.clusterMap().nodes()).hasSize(14);
+        assertThat(last.sourceOffset(Topics.BUCKET_EVENTS, 0)).isNotNegative();
+        assertThat(cli(0, "usage", "--open", "--json")).isNotEmpty();
+        String export = directory.resolve("export").toString();
+        assertThat(cli(0, "log", "export", "--to", export)).contains("step 1");
+        try (TestBroker other =
+                TestBroker.start(Files.createDirectory(directory.resolve("other")))) {
+            String bootstrap = other.kafka().bootstrapServers();
+            var _ =
+                    new LogImport(other.kafka(), new ArchiveDirectory(Path.of(export)), _ -> {})
+                            .run();
+            KafkaAccess imported = KafkaAccess.of(bootstrap);
+            assertThat(new KafkaEmittedOffsets(imported).clusterMap().nodes()).hasSize(14);
+        }
+    }
+
+    private void replayMatches() throws IOException {
+        Path digests =
+                Files.writeString(
+                        directory.resolve("digests.json"), cli(0, "state", "digest", "--json"));
+        var _ =
+                cli(
+                        0,
+                        "replay",
+                        "--to",
+                        digests.toString(),
+                        "--into",
+                        directory.resolve("replayed").toString());
+
+        // A replay to a time must not stop at the record from the future.
+        String into = directory.resolve("replayed-now").toString();
+        long rows = 0;
+        String now = Instant.now().toString();
+        String output = cli(0, "replay", "--to", now, "--json", "--into", into);
+        // Progress lines precede the JSON array.
+        for (JsonNode digest : Json.MAPPER.readTree(output.substring(output.indexOf('[')))) {
+            rows += objectRows(digest);
+        }
+        for (JsonNode digest : Json.MAPPER.readTree(digests.toFile())) {
+            rows -= objectRows(digest);
+        }
+        assertThat(rows).as("rows in the replay minus live rows").isZero();
+    }
+
+    private static long objectRows(JsonNode digest) {
+        return digest.required("table").asText().equals("OBJECTS")
+                ? digest.required("rowCount").asLong()
+                : 0;
+    }
+
+    private static void retentionPassesARecordFromTheFuture(
+            KafkaAccess kafka, ForeignProducer producer) throws Exception {
+        TopicPartition partition = new TopicPartition(Topics.NODE_COMMANDS.name(), 0);
+        long nowMs = System.currentTimeMillis();
+        try (Admin admin = Admin.create(kafka.with(Map.of()))) {
+            admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(-1))).all().get();
+            List<Long> offsets =
+                    producer.stamp(
+                            Topics.NODE_COMMANDS, nowMs + YEAR_MS, nowMs - MONTH_MS, nowMs, nowMs);
+            RetentionBackstop.run(kafka, nowMs);
+            assertThat(
+                            admin.listOffsets(Map.of(partition, OffsetSpec.earliest()))
+                                    .partitionResult(partition)
+                                    .get()
+                                    .offset())
+                    .isEqualTo(offsets.get(2));
+        }
+    }
+
+    private static void awaitUpgradeAlert(KafkaAccess kafka) {
+        try (QuarantineLog log = new QuarantineLog(kafka)) {
+            await().atMost(WAIT_MAX).pollInSameThread().until(() -> !log.read().alerts().isEmpty());
+        }
+    }
+
+    private void awaitHealthy() {
+        await().atMost(WAIT_MAX)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(cli(0, "status")).contains("HEALTHY"));
+    }
+
+    private List<String> quarantined() {
+        return cli(0, "quarantine", "list")
+                .lines()
+                .filter(line -> line.startsWith("cyx."))
+                .map(line -> line.substring(0, line.indexOf(' ')))
+                .toList();
+    }
+
+    private String cli(int exitCode, String... arguments) {
+        return Commands.output(
+                exitCode,
+                Stream.concat(Stream.of(arguments), Stream.of("--data", data().toString()))
+                        .toArray(String[]::new));
+    }
+
+    private Path data() {
+        return directory.resolve("data");
+    }
+
+    private static KafkaAccess kafka(TestCluster cluster) {
+        return KafkaAccess.of(cluster.roles().ports().bootstrapServers());
+    }
+}

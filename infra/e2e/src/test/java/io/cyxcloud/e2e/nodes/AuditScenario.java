@@ -1,0 +1,133 @@
+package io.cyxcloud.e2e.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.e2e.support.VerifyRunner;
+import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
+import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.shardstore.engine.ShardEngine;
+import io.cyxcloud.shardstore.engine.api.EngineConfig;
+import io.cyxcloud.shardstore.hash.Blake3;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+import io.netty.buffer.Unpooled;
+
+import org.awaitility.Awaitility;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * Removes one shard, drops the acknowledgement of another and adds a stray shard, all without the
+ * node's knowledge. The audit must find exactly these differences, and the node must then reconcile
+ * its disks with the log.
+ */
+final class AuditScenario {
+    /** With this setting, a node first reconciles 14 s after it starts and reports 5 s later. */
+    static final String SETTING = "node.reconcileEvery=56s";
+
+    private static final String NODE = "dc2-n2";
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
+
+    private final TestCluster cluster;
+    private final Path data;
+    private final String bucket;
+
+    /**
+     * Creates the scenario.
+     *
+     * @param bucket a bucket with one single-chunk object
+     */
+    AuditScenario(TestCluster cluster, Path data, String bucket) {
+        this.cluster = cluster;
+        this.data = data;
+        this.bucket = bucket;
+    }
+
+    /** Waits until a deep audit finds no differences. */
+    void awaitCleanAudit() {
+        Awaitility.await("no difference")
+                .atMost(RECOVERY_TIMEOUT)
+                .until(() -> verify("--deep").isEmpty());
+    }
+
+    void run(TestBucketClient objects) throws Exception {
+        String upload = objects.startUpload("begun", 1 << 20);
+        assertThat(upload).isNotEmpty();
+        awaitCleanAudit();
+        cluster.roles().stop("repair");
+        cluster.stopNode(NODE);
+        List<ShardId> stored = shards();
+        assertThat(stored).as("one shard of the object and one of the part").hasSize(2);
+        ShardId removed = stored.get(0);
+        ShardId unacknowledged = stored.get(1);
+        ShardId stray = new ShardId(new ChunkId(new StreamId(UUID.randomUUID()), 0), 3);
+        tamper(removed, stray);
+        loseAcknowledgement(unacknowledged);
+        cluster.startNode(NODE);
+        cluster.awaitHealthy(14);
+
+        assertThat(verify())
+                .containsExactlyInAnyOrder(
+                        "shard-absent " + removed + " on " + NODE,
+                        "shard-uncounted " + unacknowledged + " on " + NODE,
+                        "incomplete " + unacknowledged.chunk(),
+                        "shard-uncounted " + stray + " on " + NODE);
+
+        cluster.roles().start("repair");
+        awaitCleanAudit();
+        assertThat(verify("--bucket", bucket)).isEmpty();
+    }
+
+    private List<ShardId> shards() {
+        List<ShardId> found = new ArrayList<>();
+        try (ShardEngine engine = engine()) {
+            engine.forEach((id, stat) -> found.add(id));
+        }
+        return found;
+    }
+
+    /** Modifies the disk and marks the changes as already published. */
+    private void tamper(ShardId removed, ShardId stray) {
+        byte[] bytes = {1, 2, 3};
+        try (ShardEngine engine = engine()) {
+            engine.delete(removed).join();
+            engine.put(stray, Unpooled.copiedBuffer(bytes), Blake3.hash(bytes)).join();
+        }
+        try (ShardEngine engine = engine()) {
+            engine.markPublished(engine.openedAt());
+        }
+    }
+
+    private ShardEngine engine() {
+        return ShardEngine.open(
+                cluster.roles().nodeDirectory(NODE), EngineConfig.ofCapacity(4L << 30));
+    }
+
+    /** Makes the log look as if the node had never acknowledged the shard. */
+    private void loseAcknowledgement(ShardId shard) {
+        KafkaAccess access = KafkaAccess.of(cluster.roles().ports().bootstrapServers());
+        try (EventLog log = new EventLog(access, "test", EventLog.Limits.LOW_LATENCY)) {
+            log.append(
+                            Topics.SHARD_EVENTS,
+                            RecordKeys.ofStream(shard.chunk().stream()),
+                            new ShardDeleted(shard, new NodeId(NODE), System.currentTimeMillis()))
+                    .join();
+        }
+    }
+
+    private List<String> verify(String... options) throws IOException {
+        return new VerifyRunner(data).differences(options);
+    }
+}

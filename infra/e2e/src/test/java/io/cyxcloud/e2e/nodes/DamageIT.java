@@ -1,0 +1,131 @@
+package io.cyxcloud.e2e.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.chunk.ShardEvent;
+import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
+import io.cyxcloud.events.log.EventTail;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.testkit.cluster.FakeOtlpCollector;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Checks that a corrupt shard is never served, is reported, and is rebuilt, and that the repair is
+ * traced.
+ */
+@Tag("faults")
+class DamageIT {
+    /** One chunk. */
+    private static final int SIZE = 1 << 20;
+
+    /** A byte within the payload of the first record of a segment. */
+    private static final long PAYLOAD_BYTE = 50_000;
+
+    @Test
+    void flippedBytesAreServedFromParityReportedAndRepaired(@TempDir Path directory)
+            throws Exception {
+        Path data = directory.resolve("data");
+        try (FakeOtlpCollector collector = new FakeOtlpCollector();
+                TestCluster cluster =
+                        TestCluster.start(
+                                data,
+                                AuditScenario.SETTING,
+                                "traces.endpoint=" + collector.endpoint(),
+                                "traces.perMillion=1000000");
+                TestBucketClient objects = new TestBucketClient(cluster, "damage")) {
+            objects.createBucket();
+            cluster.awaitHealthy(14);
+            objects.put("victim", SIZE);
+            KafkaAccess log = KafkaAccess.of("127.0.0.1:" + cluster.roles().ports().broker());
+            Awaitility.await("all shards stored")
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() ->
+                            count(log, Topics.SHARD_EVENTS, ShardEvent.ShardStored.class) == 14);
+
+            for (String node : cluster.nodeNames().subList(0, 4)) {
+                flip(segment(cluster.roles().nodeDirectory(node)), PAYLOAD_BYTE);
+            }
+            for (int round = 0; round < 3; round++) {
+                assertThat(objects.get("victim"))
+                        .isEqualTo(TestBucketClient.content("victim", SIZE));
+            }
+
+            Awaitility.await("damage reported")
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> count(log, Topics.SHARD_EVENTS, ShardCorrupt.class) > 0);
+            Awaitility.await("damage repaired")
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> !rebuilt(log).isEmpty());
+            new RepairTrace(collector).await(rebuilt(log).getFirst());
+            assertThat(objects.get("victim")).isEqualTo(TestBucketClient.content("victim", SIZE));
+
+            AuditScenario audit = new AuditScenario(cluster, data, "damage");
+            audit.awaitCleanAudit(); // The deep audit finds and reports the corruption that no
+            // read touched.
+            assertThat(count(log, Topics.SHARD_EVENTS, ShardCorrupt.class))
+                    .isGreaterThanOrEqualTo(4);
+            audit.run(objects);
+        }
+    }
+
+    private static Path segment(Path node) throws IOException {
+        try (Stream<Path> files = Files.walk(node)) {
+            return files.filter(f -> f.getFileName().toString().endsWith(".seg"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    private static void flip(Path file, long at) throws IOException {
+        try (RandomAccessFile segment = new RandomAccessFile(file.toFile(), "rw")) {
+            segment.seek(at);
+            int old = segment.read();
+            segment.seek(at);
+            segment.write(old ^ 0x10);
+        }
+    }
+
+    private static List<ShardRelocated> rebuilt(KafkaAccess log) {
+        return found(log, Topics.REPAIR_EVENTS, ShardRelocated.class).stream()
+                .filter(shard -> !shard.sources().isEmpty())
+                .toList();
+    }
+
+    private static int count(
+            KafkaAccess log, Topic<ShardEvent> topic, Class<? extends ShardEvent> kind) {
+        return found(log, topic, kind).size();
+    }
+
+    private static <T, K extends T> List<K> found(KafkaAccess log, Topic<T> topic, Class<K> kind) {
+        List<K> found = new ArrayList<>();
+        EventTail<T> tail = new EventTail<>(log, topic, EventTail.From.BEGINNING);
+        try {
+            tail.drain((position, timestampMs, event) -> {
+                if (kind.isInstance(event)) {
+                    found.add(kind.cast(event));
+                }
+            });
+        } finally {
+            tail.closeIdle();
+        }
+        return found;
+    }
+}

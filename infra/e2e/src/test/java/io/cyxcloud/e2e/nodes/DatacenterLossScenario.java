@@ -1,0 +1,77 @@
+package io.cyxcloud.e2e.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import org.awaitility.Awaitility;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/**
+ * Stops one of three datacenters, which holds more than a third of the nodes. GEO objects must stay
+ * readable throughout. The nodes must remain suspected rather than failed, so nothing is rebuilt.
+ */
+final class DatacenterLossScenario {
+    private static final int THREE_CHUNKS = 9_000_001;
+
+    /** Longer than it takes for a single silent node to be marked as failed. */
+    private static final Duration OUTAGE = Duration.ofSeconds(10);
+
+    private final TestCluster cluster;
+    private final StatusCommandRunner status;
+
+    DatacenterLossScenario(TestCluster cluster, Path data) {
+        this.cluster = cluster;
+        this.status = new StatusCommandRunner(data);
+    }
+
+    /**
+     * Runs the scenario.
+     *
+     * @param failed a node that has already failed; a different datacenter is stopped
+     */
+    void run(TestBucketClient objects, String failed) throws Exception {
+        objects.put("geo", THREE_CHUNKS, "GEO");
+        ChunkEventLog chunkEvents = new ChunkEventLog(cluster);
+        chunkEvents.await(
+                chunkEvents.placed("GEO"), "fully redundant", ChunkComplete.class::isInstance);
+        String datacenter = failed.startsWith("dc1-") ? "dc2-" : "dc1-";
+        List<String> lost =
+                cluster.nodeNames().stream().filter(node -> node.startsWith(datacenter)).toList();
+        try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
+            all.invokeAll(lost.stream().map(this::stopping).toList());
+        }
+        long stoppedMs = System.currentTimeMillis();
+        Awaitility.await("the outage to last long enough")
+                .atMost(OUTAGE.multipliedBy(3))
+                .until(() -> {
+                    assertThat(objects.get("geo"))
+                            .isEqualTo(TestBucketClient.content("geo", THREE_CHUNKS));
+                    return System.currentTimeMillis() - stoppedMs > OUTAGE.toMillis();
+                });
+        JsonNode report = status.fetch();
+        assertThat(report.get("reasons").toString())
+                .contains(
+                        "STANDARD needs 11",
+                        "1 node has failed",
+                        lost.size() + " nodes are silent");
+        assertThat(report.get("redundancy").get("lost").asInt()).as(report.toString()).isZero();
+    }
+
+    private Callable<Void> stopping(String node) {
+        return () -> {
+            cluster.stopNode(node);
+            return null;
+        };
+    }
+}

@@ -1,0 +1,35 @@
+package io.cyxcloud.e2e.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+
+/** Joins a node from behind NAT. Needs root and the packages iproute2 and iptables. */
+@Tag("faults")
+class NatRelayIT {
+    @Test
+    void nodeBehindNatJoinsThroughRelay(@TempDir Path directory) throws Exception {
+        assertThat(System.getProperty("user.name"))
+                .as("creating a network namespace requires root")
+                .isEqualTo("root");
+        assertThat(NatNamespace.isSupported())
+                .as("needs the packages iproute2 and iptables")
+                .isTrue();
+        try (TestCluster cluster =
+                        TestCluster.start(directory.resolve("data"), "net.transport=quic");
+                NatNamespace namespace = NatNamespace.create();
+                UnreachableNode node =
+                        new UnreachableNode(cluster, cluster.directory(), namespace);
+                TestBucketClient objects = new TestBucketClient(cluster, "home")) {
+            objects.createBucket();
+            node.storeAndServe(objects);
+        }
+    }
+}

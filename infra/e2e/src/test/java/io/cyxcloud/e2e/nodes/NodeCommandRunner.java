@@ -1,0 +1,39 @@
+package io.cyxcloud.e2e.nodes;
+
+import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import picocli.CommandLine;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runs {@code cyxcloud node} commands against a test cluster. Not thread-safe. */
+final class NodeCommandRunner {
+    private final TestCluster cluster;
+    private final StringWriter output = new StringWriter();
+
+    NodeCommandRunner(TestCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Returns the exit status. */
+    int node(String... arguments) {
+        output.getBuffer().setLength(0);
+        CommandLine line = CyxCloud.commandLine();
+        line.setOut(new PrintWriter(output, true));
+        line.setErr(new PrintWriter(output, true));
+        List<String> all = new ArrayList<>(List.of("node"));
+        all.addAll(List.of(arguments));
+        all.add("--bootstrap");
+        all.add("127.0.0.1:" + cluster.roles().ports().broker());
+        return line.execute(all.toArray(String[]::new));
+    }
+
+    /** Returns the output of the last command. */
+    String output() {
+        return output.toString();
+    }
+}

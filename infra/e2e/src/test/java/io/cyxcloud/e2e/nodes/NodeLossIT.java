@@ -1,0 +1,184 @@
+package io.cyxcloud.e2e.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
+import io.cyxcloud.events.chunk.ChunkEvent.ChunkDegraded;
+import io.cyxcloud.events.chunk.ChunkEvent.ChunkLost;
+import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
+import io.cyxcloud.events.repair.ShardTarget;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Checks which operations work with 14, 11, 10 and 9 of 14 nodes, which chunk events are emitted,
+ * and that redundancy is restored. It is one test because each stage builds on the previous one.
+ */
+@Tag("faults")
+class NodeLossIT {
+    private static final int ONE_CHUNK = 1 << 20;
+    private static final int THREE_CHUNKS = 9_000_001;
+    private static final int INLINE = 100;
+    private static final int GRACE_MS = 8_000;
+
+    private final Map<String, Integer> written = new LinkedHashMap<>();
+
+    @Test
+    void readsSurviveFourNodesAndWritesThree(@TempDir Path directory) throws Exception {
+        try (TestCluster cluster =
+                        TestCluster.start(
+                                directory.resolve("data"), "repair.grace=" + GRACE_MS + "ms");
+                TestBucketClient objects = new TestBucketClient(cluster, "losses")) {
+            objects.createBucket();
+            cluster.awaitHealthy(14);
+            write(objects, "all");
+            ChunkEventLog chunkEvents = new ChunkEventLog(cluster);
+            Set<ChunkId> chunks = chunkEvents.awaitComplete(1 + 9);
+            StatusCommandRunner screen = new StatusCommandRunner(directory.resolve("data"));
+            JsonNode initial = screen.fetch();
+            assertThat(initial.get("state").asText()).as(initial.toString()).isEqualTo("healthy");
+            assertThat(initial.get("redundancy").get("fullyRedundant").asInt())
+                    .isEqualTo(chunks.size());
+            // One whole datacenter and one more node.
+            List<String> victims = List.of("dc1-n1", "dc1-n2", "dc1-n3", "dc1-n4", "dc4-n3");
+
+            for (String victim : victims.subList(0, 3)) {
+                cluster.stopNode(victim);
+            }
+            readAll(objects); // Read immediately, before the failures are detected.
+            write(objects, "unnoticed");
+            cluster.awaitHealthy(11);
+            write(objects, "eleven");
+            readAll(objects);
+
+            cluster.stopNode(victims.get(3));
+            readAll(objects);
+            cluster.awaitHealthy(10);
+            for (int size : new int[] {INLINE, ONE_CHUNK, THREE_CHUNKS}) {
+                S3Exception rejected =
+                        TestBucketClient.rejection(() -> objects.put("refused/" + size, size));
+                assertThat(rejected.statusCode()).isEqualTo(503);
+                assertThat(rejected.awsErrorDetails().errorMessage()).contains("11", "10");
+            }
+            readAll(objects);
+            chunkEvents.await(
+                    chunks,
+                    "four shards missing",
+                    event ->
+                            event instanceof ChunkDegraded degraded
+                                    && degraded.missing().size() == 4
+                                    && degraded.availableCount() == 10);
+            JsonNode withTen = screen.fetch();
+            assertThat(withTen.get("reasons").get(0).asText()).contains("STANDARD needs 11");
+            assertThat(withTen.get("redundancy").get("critical").asInt())
+                    .isGreaterThanOrEqualTo(chunks.size());
+            assertThat(withTen.get("redundancy").get("lost").asInt()).isZero();
+            assertThat(objects.keys()).containsExactlyInAnyOrderElementsOf(written.keySet());
+
+            cluster.stopNode(victims.get(4));
+            cluster.awaitHealthy(9);
+            S3Exception unreadable =
+                    TestBucketClient.rejection(() -> objects.get("all/" + ONE_CHUNK));
+            assertThat(unreadable.statusCode()).isEqualTo(503);
+            assertThat(unreadable.awsErrorDetails().errorMessage()).contains("10");
+
+            chunkEvents.await(
+                    chunks,
+                    "lost",
+                    event -> event instanceof ChunkLost lost && lost.availableCount() == 9);
+
+            assertThat(screen.fetch().get("redundancy").get("lost").asInt())
+                    .isGreaterThanOrEqualTo(chunks.size());
+
+            cluster.startNode(victims.get(4));
+            cluster.awaitHealthy(10);
+            readAll(objects);
+            for (String victim : victims.subList(0, 4)) {
+                cluster.startNode(victim);
+            }
+            cluster.awaitHealthy(14);
+            chunkEvents.await(chunks, "fully redundant again", ChunkComplete.class::isInstance);
+            write(objects, "again");
+            readAll(objects);
+            assertLostShardsAreRebuilt(cluster, objects, chunkEvents);
+        }
+    }
+
+    /** Uses GEO, whose twelve shards leave two nodes free as repair targets. */
+    private void assertLostShardsAreRebuilt(
+            TestCluster cluster, TestBucketClient objects, ChunkEventLog chunkEvents)
+            throws Exception {
+        for (int size : new int[] {ONE_CHUNK, THREE_CHUNKS}) {
+            objects.put("geo/" + size, size, "GEO");
+            written.put("geo/" + size, size);
+        }
+        Set<ChunkId> chunks = chunkEvents.placed("GEO");
+        chunkEvents.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
+
+        long stoppedMs = System.currentTimeMillis();
+        cluster.stopNode("dc1-n2");
+        chunkEvents.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
+        cluster.startNode("dc1-n2");
+        chunkEvents.await(
+                chunks, "fully redundant after the node returns", ChunkComplete.class::isInstance);
+        // Normally there are no repairs, unless the node took longer than the grace period to
+        // restart.
+        assertThat(chunkEvents.repairs(chunks))
+                .as("within the grace period")
+                .allMatch(isAfterGrace(stoppedMs));
+
+        long stoppedAgainMs = System.currentTimeMillis();
+        cluster.stopNode("dc1-n3");
+        chunkEvents.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
+        chunkEvents.await(
+                chunks, "fully redundant without the node", ChunkComplete.class::isInstance);
+        cluster.awaitHealthy(13);
+        assertThat(chunkEvents.repairs(chunks))
+                .filteredOn(command -> command.atMs() >= stoppedAgainMs)
+                .isNotEmpty()
+                .allMatch(isAfterGrace(stoppedAgainMs))
+                .flatExtracting(RepairScheduled::targets)
+                .extracting(ShardTarget::node)
+                .doesNotContain(new NodeId("dc1-n3"));
+        readAll(objects);
+    }
+
+    /**
+     * Matches repairs scheduled after the grace period of a node that stopped at the given time.
+     */
+    private static Predicate<RepairScheduled> isAfterGrace(long stoppedMs) {
+        return command -> command.atMs() >= stoppedMs + GRACE_MS;
+    }
+
+    private void write(TestBucketClient objects, String prefix) {
+        for (int size : new int[] {INLINE, ONE_CHUNK, THREE_CHUNKS}) {
+            String key = prefix + "/" + size;
+            objects.put(key, size);
+            written.put(key, size);
+        }
+    }
+
+    private void readAll(TestBucketClient objects) {
+        written.forEach((key, size) ->
+                assertThat(objects.get(key))
+                        .as(key)
+                        .isEqualTo(TestBucketClient.content(key, size)));
+    }
+}

@@ -1,0 +1,96 @@
+package io.cyxcloud.e2e.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import software.amazon.awssdk.services.s3.S3AsyncClient;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Tests a bucket whose region consists of two of the datacenters. */
+final class RegionScenario implements AutoCloseable {
+    static final String SETTING = "cluster.regions=eu-test-1=dc1+dc2";
+
+    private static final String REGION = "eu-test-1";
+    private static final String BUCKET = "bound";
+    private static final int SMALL = 100;
+    private static final int THREE_CHUNKS = 9_000_001;
+
+    private final S3AsyncClient s3;
+    private final TestBucketClient objects;
+
+    RegionScenario(TestCluster cluster) {
+        this.s3 = cluster.client();
+        this.objects = new TestBucketClient(cluster, BUCKET);
+    }
+
+    /**
+     * Creates the regional bucket and writes objects to it.
+     *
+     * @param otherBucket a bucket with an object to copy
+     * @param key the key of that object
+     */
+    void store(String otherBucket, String key) {
+        assertThat(TestBucketClient.rejection(() -> create("moon")).awsErrorDetails().errorCode())
+                .isEqualTo("InvalidLocationConstraint");
+        create(REGION);
+        assertThat(s3.getBucketLocation(b -> b.bucket(BUCKET)).join().locationConstraintAsString())
+                .isEqualTo(REGION);
+        assertThat(s3.headBucket(b -> b.bucket(BUCKET)).join().bucketRegion()).isEqualTo(REGION);
+        assertThat(
+                        TestBucketClient.rejection(() -> objects.put("a", SMALL))
+                                .awsErrorDetails()
+                                .errorMessage())
+                .contains("STANDARD@dc1+dc2 needs 14 nodes");
+        objects.put("small", SMALL, "COMPACT");
+        objects.put("large", THREE_CHUNKS, "COMPACT");
+        s3.copyObject(b ->
+                        b.sourceBucket(otherBucket)
+                                .sourceKey(key)
+                                .destinationBucket(BUCKET)
+                                .destinationKey("copy")
+                                .storageClass("COMPACT"))
+                .join();
+    }
+
+    private void create(String region) {
+        s3.createBucket(b ->
+                        b.bucket(BUCKET)
+                                .createBucketConfiguration(c -> c.locationConstraint(region)))
+                .join();
+    }
+
+    /** Checks that writers and repair placed every shard inside the region. */
+    void assertShardsStayInRegion(ChunkEventLog chunkEvents) {
+        List<ChunkPlaced> regional =
+                chunkEvents.placements("COMPACT").stream()
+                        .filter(placed -> !placed.datacenters().isEmpty())
+                        .toList();
+        Set<ChunkId> chunks = regional.stream().map(ChunkPlaced::chunk).collect(Collectors.toSet());
+        assertThat(chunks)
+                .as("chunks of the small object, the large object and the copy")
+                .hasSizeGreaterThan(4);
+        assertThat(
+                        Stream.concat(
+                                regional.stream().flatMap(placed -> placed.nodes().stream()),
+                                chunkEvents.relocated(chunks).stream().map(moved -> moved.to())))
+                .extracting(NodeId::value)
+                .allMatch(node -> node.startsWith("dc1-") || node.startsWith("dc2-"));
+        assertThat(objects.get("small")).isEqualTo(TestBucketClient.content("small", SMALL));
+        assertThat(objects.get("large")).isEqualTo(TestBucketClient.content("large", THREE_CHUNKS));
+    }
+
+    @Override
+    public void close() {
+        objects.close();
+        s3.close();
+    }
+}

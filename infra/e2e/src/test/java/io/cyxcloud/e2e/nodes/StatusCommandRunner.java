@@ -1,0 +1,38 @@
+package io.cyxcloud.e2e.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.events.json.Json;
+
+import picocli.CommandLine;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Runs {@code cyxcloud status} against a test cluster. */
+final class StatusCommandRunner {
+    private static final List<String> STATES = List.of("healthy", "degraded", "unavailable");
+
+    private final Path data;
+
+    StatusCommandRunner(Path data) {
+        this.data = data;
+    }
+
+    /** Returns the JSON status, and asserts that the exit code matches its state. */
+    JsonNode fetch() throws JsonProcessingException {
+        StringWriter out = new StringWriter();
+        CommandLine line = CyxCloud.commandLine();
+        line.setOut(new PrintWriter(out));
+        int exit = line.execute("status", "--json", "--data", data.toString());
+        JsonNode status = Json.MAPPER.readTree(out.toString());
+        assertThat(exit).as(out.toString()).isEqualTo(STATES.indexOf(status.get("state").asText()));
+        return status;
+    }
+}

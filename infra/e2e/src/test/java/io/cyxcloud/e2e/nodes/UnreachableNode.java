@@ -1,0 +1,155 @@
+package io.cyxcloud.e2e.nodes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.e2e.support.ShortLivedJvmFlags;
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.pki.CertificateAuthority;
+import io.cyxcloud.server.process.ChildProcess;
+import io.cyxcloud.server.roles.RoleKind;
+import io.cyxcloud.shardstore.client.ShardClient;
+import io.cyxcloud.shardstore.client.ShardClientConfig;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.shardstore.protocol.ShardPage;
+import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A node in a separate process inside a {@link NatNamespace}, which accepts no inbound connections.
+ * It joins a cluster through a relay, stores shards and serves them.
+ */
+final class UnreachableNode implements AutoCloseable {
+    private static final String ORIGIN = "test";
+    private static final NodeId ID = new NodeId("home-n1");
+    private static final int SIZE = 300_000;
+
+    /** A gateway tries QUIC for one second before it reaches the node. */
+    private static final int OBJECTS_MAX = 200;
+
+    private final TestCluster cluster;
+    private final Path data;
+    private final NatNamespace namespace;
+    private final NodeEndpoint relayEndpoint;
+    private final AutoCloseable relay;
+    private final ChildProcess process;
+
+    UnreachableNode(TestCluster cluster, Path data, NatNamespace namespace) throws Exception {
+        this.cluster = cluster;
+        this.data = data;
+        this.namespace = namespace;
+        this.relayEndpoint = new NodeEndpoint("127.0.0.1", freePort());
+        this.relay =
+                RoleKind.RELAY.start(
+                        configFor(PeerRole.RELAY, "r1")
+                                .set("relay.port", String.valueOf(relayEndpoint.port()), ORIGIN)
+                                .load(),
+                        _ -> {});
+        Path directory = data.resolve("joined").resolve(ID.value());
+        Path file = directory.resolve("node.yaml");
+        Files.createDirectories(directory);
+        Files.writeString(
+                file,
+                configFor(PeerRole.NODE, ID.value())
+                        .set("node.id", ID.value(), ORIGIN)
+                        .set("node.datacenter", "home", ORIGIN)
+                        .set("node.relays", relayEndpoint.toString(), ORIGIN)
+                        .set("node.dataDir", directory.resolve("shards").toString(), ORIGIN)
+                        .set("node.capacity", "4GiB", ORIGIN)
+                        // The namespace has no loopback interface of its own.
+                        .set("metrics.host", "0.0.0.0", ORIGIN)
+                        .toYaml());
+        this.process =
+                namespace.within(() ->
+                        ChildProcess.start(
+                                new ChildProcess.Spec(
+                                        ID.value(),
+                                        ShortLivedJvmFlags.flags(RoleKind.NODE),
+                                        List.of("node", "--config", file.toString()),
+                                        directory.resolve("node.log"),
+                                        directory.resolve("node.pid"))));
+    }
+
+    private ConfigLoader configFor(PeerRole role, String name) throws IOException {
+        TlsFiles tls = certificate(role, name);
+        return cluster.roles()
+                .configuration(cluster.nodeNames().getFirst())
+                .set("tls.certificate", tls.certificate().toString(), ORIGIN)
+                .set("tls.key", tls.key().toString(), ORIGIN)
+                .set("metrics.targetFile", "", ORIGIN);
+    }
+
+    private TlsFiles certificate(PeerRole role, String name) throws IOException {
+        return CertificateAuthority.openOrCreate(data.resolve("pki"), Clock.systemUTC())
+                .issueIfAbsent(new PeerIdentity(role, name), List.of());
+    }
+
+    /** Writes objects until the node stores a shard, then verifies its shards. */
+    void storeAndServe(TestBucketClient objects) throws Exception {
+        cluster.awaitHealthy(cluster.nodeNames().size() + 1);
+        assertThatThrownBy(
+                        () -> {
+                            try (Socket socket = new Socket()) {
+                                socket.connect(
+                                        new InetSocketAddress(namespace.address(), 7101), 300);
+                            }
+                        })
+                .as("inbound connections are dropped")
+                .isInstanceOf(SocketTimeoutException.class);
+
+        try (ShardClient client =
+                new ShardClient(
+                        ShardClientConfig.standard(), certificate(PeerRole.OPERATOR, "local"))) {
+            int count = 0;
+            List<ShardPage.Entry> stored = List.of();
+            while (stored.isEmpty() && count < OBJECTS_MAX) {
+                objects.put("home/" + count++, SIZE);
+                stored =
+                        client.list(ID, relayEndpoint, ShardRange.all(), 100)
+                                .get(10, TimeUnit.SECONDS)
+                                .shards();
+            }
+            assertThat(stored).as("the node's shards of %d objects", count).isNotEmpty();
+            for (ShardPage.Entry entry : stored) {
+                assertThat(client.verify(ID, relayEndpoint, entry.id()).get(10, TimeUnit.SECONDS))
+                        .isEqualTo(entry.stat());
+            }
+            for (int i = 0; i < count; i++) {
+                assertThat(objects.get("home/" + i))
+                        .isEqualTo(TestBucketClient.content("home/" + i, SIZE));
+            }
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0)) {
+            return socket.getLocalPort();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        process.close();
+        try {
+            relay.close();
+        } catch (Exception e) {
+            throw new IOException(e);
+        }
+    }
+}

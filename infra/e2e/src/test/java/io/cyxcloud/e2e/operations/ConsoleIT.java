@@ -1,0 +1,143 @@
+package io.cyxcloud.e2e.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.cyxcloud.e2e.support.ConsoleClient;
+import io.cyxcloud.testkit.cluster.SharedCluster;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import software.amazon.awssdk.core.async.AsyncRequestBody;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.iam.IamClient;
+import software.amazon.awssdk.services.iam.model.User;
+import software.amazon.awssdk.services.s3.S3AsyncClient;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Checks that a real cluster's console streams the events of a new object and shows it as fully
+ * redundant.
+ */
+@ExtendWith(SharedCluster.class)
+class ConsoleIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final int TWO_CHUNKS = 3 << 20;
+
+    private final TestCluster cluster;
+    private final S3AsyncClient s3;
+    private final String bucket;
+
+    ConsoleIT(TestCluster cluster, TestBucketClient objects) {
+        this.cluster = cluster;
+        this.s3 = objects.client();
+        this.bucket = objects.name();
+    }
+
+    @Test
+    void showsEventsObjectsAndHistory() throws IOException, InterruptedException {
+        try (ConsoleClient console = new ConsoleClient(cluster)) {
+
+            long beforeMs = System.currentTimeMillis();
+            try (InputStream events = console.stream("events?bucket=" + bucket)) {
+                BufferedReader lines =
+                        new BufferedReader(new InputStreamReader(events, StandardCharsets.UTF_8));
+                assertThat(lines.readLine()).startsWith(":"); // The subscription is active.
+                s3.putObject(
+                                b -> b.bucket(bucket).key("console/big"),
+                                AsyncRequestBody.fromBytes(new byte[TWO_CHUNKS]))
+                        .join();
+                // Events of slightly earlier writes may also arrive.
+                assertThat(
+                                lines.lines()
+                                        .filter(line -> line.startsWith("data: "))
+                                        .anyMatch(line -> line.contains("console/big")))
+                        .isTrue();
+            }
+            awaitAllShardsAcknowledged(console);
+            JsonNode listed = console.getJson("objects?bucket=" + bucket + "&prefix=console/");
+            assertThat(listed.get("objects").get(0).get("key").asText()).isEqualTo("console/big");
+            assertThat(console.getJson("buckets").get("buckets").findValuesAsText("name"))
+                    .contains(bucket);
+            assertShowsAllUsers(console);
+            checkPointInTimeViews(console, beforeMs);
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .until(() ->
+                            console.getJson("status").get("nodes").size()
+                                    == cluster.nodeNames().size());
+        }
+    }
+
+    private void assertShowsAllUsers(ConsoleClient console) {
+        try (IamClient iam =
+                IamClient.builder()
+                        .endpointOverride(cluster.endpoint())
+                        .region(Region.AWS_GLOBAL)
+                        .credentialsProvider(cluster.credentials())
+                        .build()) {
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(console.getJson("users").get("users"))
+                                    .extracting(user -> user.get("name").asText())
+                                    .containsExactlyInAnyOrderElementsOf(
+                                            iam.listUsers().users().stream()
+                                                    .map(User::userName)
+                                                    .toList()));
+        }
+    }
+
+    /** Checks the views from before the object was written and from before the cluster existed. */
+    private void checkPointInTimeViews(ConsoleClient console, long beforeMs)
+            throws IOException, InterruptedException {
+        String asOf = "asOf=" + beforeMs;
+        JsonNode listed = console.getJson("objects?bucket=" + bucket + "&prefix=console/&" + asOf);
+        assertThat(listed.get("objects")).isEmpty();
+        assertThat(console.getJson("buckets?" + asOf).get("buckets").findValuesAsText("name"))
+                .contains(bucket);
+        assertThat(console.getJson("status?" + asOf).get("nodes"))
+                .hasSize(cluster.nodeNames().size());
+        JsonNode object = console.getJson("object?bucket=" + bucket + "&key=console/big&" + asOf);
+        assertThat(object.get("version").isNull()).isTrue();
+        assertThat(console.getJson("history").get("fromMs").asLong()).isLessThan(beforeMs);
+        assertThat(console.getJson("buckets?asOf=1").get("buckets")).isEmpty();
+        assertThat(console.getJson("status?asOf=1").get("nodes")).isEmpty();
+    }
+
+    private void awaitAllShardsAcknowledged(ConsoleClient console) {
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> {
+                    JsonNode object =
+                            console.getJson("object?bucket=" + bucket + "&key=console/big");
+                    assertThat(object.get("version").get("sizeBytes").asInt())
+                            .isEqualTo(TWO_CHUNKS);
+                    assertThat(object.get("body").get("chunks")).isNotEmpty();
+                    for (JsonNode chunk : object.get("body").get("chunks")) {
+                        Set<String> nodes = new HashSet<>();
+                        chunk.get("shards")
+                                .forEach(shard -> {
+                                    if (shard.get("acknowledged").asBoolean()) {
+                                        nodes.add(shard.get("node").asText());
+                                    }
+                                });
+                        assertThat(nodes).hasSize(14);
+                        assertThat(chunk.get("available").asInt()).isEqualTo(14);
+                    }
+                });
+    }
+}

@@ -1,0 +1,31 @@
+package io.cyxcloud.e2e.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.SharedCluster;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import java.io.StringWriter;
+
+/** Tests {@code cyxcloud doctor}. */
+@ExtendWith(SharedCluster.class)
+class DoctorIT {
+    /** The disk checks are not asserted, because they depend on the test machine. */
+    @Test
+    void reportsHealthyCluster(TestCluster cluster) {
+        StringWriter output = new StringWriter();
+        int status = Commands.run(output, "doctor", "--data", cluster.directory().toString());
+        assertThat(output.toString())
+                .containsPattern("ok +brokers +1 reachable")
+                .containsPattern("ok +topics +[0-9]+ exist")
+                .containsPattern("ok +durability")
+                .containsPattern("ok +clocks")
+                .containsPattern("ok +ports")
+                .containsPattern("ok +certificates");
+        assertThat(status).isEqualTo(output.toString().contains("-> ") ? 1 : 0);
+    }
+}

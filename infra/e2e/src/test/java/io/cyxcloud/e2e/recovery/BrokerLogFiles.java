@@ -1,0 +1,68 @@
+package io.cyxcloud.e2e.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Cuts the tail off a stopped broker's partitions. Each partition must have one segment. */
+final class BrokerLogFiles {
+    private static final String SEGMENT = "00000000000000000000.log";
+
+    /** A record batch starts with its base offset (8 bytes) and the length of the rest (4). */
+    private static final int BATCH_PREFIX_BYTES = 12;
+
+    private final Path directory;
+
+    BrokerLogFiles(Path clusterDirectory) {
+        this.directory = clusterDirectory.resolve("broker");
+    }
+
+    /** Returns the current size of each segment of these topics. The broker may be running. */
+    Map<Path, Long> sizes(String... topics) throws IOException {
+        Map<Path, Long> sizes = new HashMap<>();
+        try (Stream<Path> partitions = Files.list(directory)) {
+            for (Path partition : partitions.toList()) {
+                String topic = partition.getFileName().toString().replaceAll("-\\d+$", "");
+                if (List.of(topics).contains(topic)) {
+                    sizes.put(partition.resolve(SEGMENT), Files.size(partition.resolve(SEGMENT)));
+                }
+            }
+        }
+        assertThat(sizes).hasSizeGreaterThanOrEqualTo(topics.length);
+        return sizes;
+    }
+
+    /** Discards everything that was appended after the sizes were taken. */
+    void truncate(Map<Path, Long> sizes) throws IOException {
+        for (Map.Entry<Path, Long> size : sizes.entrySet()) {
+            try (FileChannel file = FileChannel.open(size.getKey(), StandardOpenOption.WRITE)) {
+                file.truncate(size.getValue());
+            }
+        }
+        var _ = Files.deleteIfExists(directory.resolve(".kafka_cleanshutdown"));
+    }
+
+    /** Discards the last batch of each partition: in a changelog, that is a commit marker. */
+    void truncateLastBatch(String topic) throws IOException {
+        Map<Path, Long> sizes = new HashMap<>();
+        for (Path segment : sizes(topic).keySet()) {
+            ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(segment));
+            List<Long> starts = new ArrayList<>(List.of(0L));
+            for (int at = 0; at < bytes.limit(); at += BATCH_PREFIX_BYTES + bytes.getInt(at + 8)) {
+                starts.add((long) at);
+            }
+            sizes.put(segment, starts.getLast());
+        }
+        truncate(sizes);
+    }
+}

@@ -1,0 +1,326 @@
+package io.cyxcloud.e2e.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.cyxcloud.e2e.support.GarbageChecker;
+import io.cyxcloud.e2e.support.VerifyRunner;
+import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileStarted;
+import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.log.EventTail;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The broker loses the end of some partitions. The cluster must delete no live data, raise an
+ * alert, and recover with {@code cyxcloud log reconcile} (G4). The cases share one cluster.
+ */
+@Tag("faults")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SuppressWarnings("NullAway.Init") // start() sets the fields
+class LostTailIT {
+    private static final String BUCKET = "tail";
+    private static final int OBJECTS = 10;
+    private static final int OLD_BYTES = 100_000;
+    private static final int NEW_BYTES = 110_000;
+    private static final int OTHER_BYTES = 120_000;
+
+    /** Longer than any lost tail: shards that were deleted before a loss cannot come back. */
+    private static final Duration HORIZON = Duration.ofSeconds(20);
+
+    private static final String OBJECT_CHANGELOG = "cyx-placement-objects-changelog";
+
+    private Path data;
+    private Path report;
+    private BrokerLogFiles files;
+    private TestCluster cluster;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        data = directory.resolve("data");
+        report = directory.resolve("lost.jsonl");
+        files = new BrokerLogFiles(data);
+        startCluster();
+        try (TestBucketClient objects = objects()) {
+            objects.createBucket();
+            putAll(objects, OLD_BYTES);
+        }
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        cluster.close();
+    }
+
+    @Test
+    @Order(1)
+    void oldVersionsSurviveWhenTheObjectPartitionsLoseTheirOverwrites() throws Exception {
+        assertThat(run(0, "log", "reconcile")).contains("No loss was detected");
+        awaitCommitted(OBJECTS);
+        var before = files.sizes("cyx.object-commands", "cyx.object-events", OBJECT_CHANGELOG);
+        try (TestBucketClient objects = objects()) {
+            putAll(objects, NEW_BYTES);
+        }
+        cluster.close();
+        long overwrittenMs = System.currentTimeMillis();
+        DirectoryTree.delete(data.resolve("state")); // as after kill -9
+        files.truncate(before);
+        startCluster();
+
+        awaitAlert();
+        await("the history window to pass in the log")
+                .until(() -> lastTimestampMs() > overwrittenMs + HORIZON.toMillis() + 5_000);
+        assertAllHave(OLD_BYTES);
+        assertThat(run(1, "log", "export", "--to", data.resolve("export").toString()))
+                .contains("cyxcloud log reconcile");
+        assertThat(run(1, "log", "reconcile")).as("without a terminal").contains("--yes");
+
+        reconcile();
+        assertAllHave(OLD_BYTES);
+    }
+
+    @Test
+    @Order(2)
+    void commandsLostUnderARunningClusterAreListedAndUndone() throws Exception {
+        Map<Path, Long> before = files.sizes("cyx.object-commands", "cyx.identity-commands");
+        run(0, "user", "create", "alice");
+        JsonNode key = Json.MAPPER.readTree(run(0, "user", "key", "create", "alice", "--json"));
+        try (TestBucketClient objects = objects();
+                TestBucketClient alice = objectsOf(key)) {
+            await("the new key")
+                    .untilAsserted(
+                            () -> assertThatCode(alice::createBucket).doesNotThrowAnyException());
+            putAll(objects, NEW_BYTES);
+            awaitCommitted(2 * OBJECTS);
+            cluster.roles().stop("broker");
+            files.truncate(before);
+            cluster.roles().start("broker");
+
+            awaitAlert();
+            await("reads from the stores that are ahead of the log")
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertAllHave(NEW_BYTES));
+
+            assertThat(reconcile()).contains("12 lost changes");
+            assertThat(Files.readAllLines(report))
+                    .hasSize(OBJECTS + 2)
+                    .anyMatch(line -> line.contains("ObjectCommitted") && line.contains("key-7"))
+                    .anyMatch(line -> line.contains("AccessKeyCreated"));
+            assertAllHave(OLD_BYTES);
+            await("the gateway to reject the lost key")
+                    .untilAsserted(() ->
+                            assertThat(
+                                            TestBucketClient.rejection(alice::keys)
+                                                    .awsErrorDetails()
+                                                    .errorCode())
+                                    .isEqualTo("InvalidAccessKeyId"));
+        }
+    }
+
+    @Test
+    @Order(3)
+    void placementsThatOnlyTheChunkStoreHasAreRestored() throws Exception {
+        Map<Path, Long> before = files.sizes("cyx.placements");
+        long startedMs = System.currentTimeMillis();
+        try (TestBucketClient objects = objects()) {
+            putAll(objects, OTHER_BYTES);
+        }
+        await("the chunk folds to commit")
+                .until(() -> chunksWithEvents(startedMs).size() >= OBJECTS);
+        cluster.roles().stop("broker");
+        files.truncate(before);
+        cluster.roles().start("broker");
+
+        assertThat(awaitAlert()).contains("cyx.placements");
+        assertThat(reconcile()).contains("lost placements");
+        assertAllHave(OTHER_BYTES);
+    }
+
+    @Test
+    @Order(4)
+    void aChangelogWithoutItsLastCommitMarkerDoesNotBlockStartup() throws Exception {
+        try (TestBucketClient objects = objects()) {
+            putAll(objects, NEW_BYTES);
+        }
+        cluster.close();
+        DirectoryTree.delete(data.resolve("state"));
+        files.truncateLastBatch(OBJECT_CHANGELOG);
+        startCluster();
+
+        assertThat(awaitAlert()).contains("lost the end of the transaction");
+        assertAllHave(NEW_BYTES);
+    }
+
+    @Test
+    @Order(5)
+    void anInterruptedReconciliationIsFinishedAtStartupAndDeletionResumes() throws Exception {
+        try (EventLog log = new EventLog(kafka(), "test", EventLog.Limits.LOW_LATENCY)) {
+            log.append(Topics.LOG_INTEGRITY, RecordKeys.ofText("test"), new ReconcileStarted(4, 0))
+                    .get();
+        }
+        cluster.close();
+        startCluster();
+
+        awaitHealthy();
+        GarbageChecker garbage = new GarbageChecker(kafka());
+        await("old and lost versions to be deleted").until(garbage::isCollected);
+        garbage.assertNothingLiveWasDeleted();
+        assertAllHave(NEW_BYTES);
+        assertThat(new VerifyRunner(data).differences("--deep")).isEmpty();
+        run(0, "log", "export", "--to", data.resolve("export").toString());
+    }
+
+    private void startCluster() throws Exception {
+        cluster =
+                TestCluster.start(
+                        data,
+                        "placement.horizon=" + HORIZON.toSeconds() + "s",
+                        "ingest.lease=30s",
+                        "placement.unplacedRetention=40s");
+    }
+
+    private String reconcile() {
+        String output = run(0, "log", "reconcile", "--yes", "--report", report.toString());
+        awaitHealthy();
+        return output;
+    }
+
+    private String awaitAlert() {
+        return await("the alert")
+                .until(this::status, status -> status.contains("cyxcloud log reconcile"));
+    }
+
+    private void awaitHealthy() {
+        await("a healthy cluster").until(this::status, status -> status.contains("HEALTHY"));
+    }
+
+    private void awaitCommitted(int count) {
+        await("object events").until(() -> timestamps(Topics.OBJECT_EVENTS).size() >= count);
+    }
+
+    /** Returns the chunks that were placed since a time and have a committed chunk event. */
+    private Set<ChunkId> chunksWithEvents(long sinceMs) {
+        Set<ChunkId> placed = new HashSet<>();
+        read(
+                Topics.PLACEMENTS,
+                (_, timestampMs, event) -> {
+                    if (timestampMs >= sinceMs) {
+                        placed.add(event.chunk());
+                    }
+                });
+        Set<ChunkId> reported = new HashSet<>();
+        read(Topics.CHUNK_EVENTS, (_, _, event) -> reported.add(event.chunk()));
+        placed.retainAll(reported);
+        return placed;
+    }
+
+    private long lastTimestampMs() {
+        return timestamps(Topics.OBJECT_COMMANDS).stream().max(Long::compare).orElseThrow();
+    }
+
+    private List<Long> timestamps(Topic<?> topic) {
+        List<Long> timestamps = new ArrayList<>();
+        read(topic, (_, timestampMs, _) -> timestamps.add(timestampMs));
+        return timestamps;
+    }
+
+    private <T> void read(Topic<T> topic, EventTail.Sink<T> sink) {
+        EventTail<T> tail = new EventTail<>(kafka(), topic, EventTail.From.BEGINNING);
+        try {
+            tail.drain(sink);
+        } finally {
+            tail.closeIdle();
+        }
+    }
+
+    private static void putAll(TestBucketClient objects, int sizeBytes) {
+        for (int i = 0; i < OBJECTS; i++) {
+            objects.put("key-" + i, sizeBytes);
+        }
+    }
+
+    private void assertAllHave(int sizeBytes) {
+        try (TestBucketClient objects = objects()) {
+            assertThat(objects.keys()).hasSize(OBJECTS);
+            for (String key : objects.keys()) {
+                assertThat(objects.get(key))
+                        .as(key)
+                        .hasSize(sizeBytes)
+                        .isEqualTo(TestBucketClient.content(key, sizeBytes));
+            }
+        }
+    }
+
+    private TestBucketClient objects() {
+        return new TestBucketClient(cluster, BUCKET);
+    }
+
+    private TestBucketClient objectsOf(JsonNode key) {
+        var pair =
+                AwsBasicCredentials.create(
+                        key.required("accessKey").asText(), key.required("secret").asText());
+        return new TestBucketClient(
+                cluster.endpoint(), StaticCredentialsProvider.create(pair), "alice", 1);
+    }
+
+    private KafkaAccess kafka() {
+        return KafkaAccess.of(cluster.roles().ports().bootstrapServers());
+    }
+
+    private String status() {
+        StringWriter output = new StringWriter();
+        var _ = Commands.run(output, "status", "--data", data.toString());
+        return output.toString();
+    }
+
+    private String run(int exitCode, String... arguments) {
+        return Commands.output(
+                exitCode,
+                Stream.concat(Stream.of(arguments), Stream.of("--data", data.toString()))
+                        .toArray(String[]::new));
+    }
+
+    private static ConditionFactory await(String condition) {
+        return Awaitility.await(condition)
+                .atMost(Duration.ofSeconds(90))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1));
+    }
+}

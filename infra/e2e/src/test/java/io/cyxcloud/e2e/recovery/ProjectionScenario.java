@@ -1,0 +1,147 @@
+package io.cyxcloud.e2e.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.cli.dev.DevDatabase;
+import io.cyxcloud.cli.dev.DevPorts;
+import io.cyxcloud.e2e.support.GatewayMetricsProbe;
+
+import org.awaitility.Awaitility;
+
+import picocli.CommandLine;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Queries the PostgreSQL projection of a running cluster. */
+final class ProjectionScenario {
+    private static final Path EXAMPLES = Path.of("../dist/deploy", "analytics");
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
+
+    private final Path data;
+    private final DevPorts ports;
+
+    ProjectionScenario(Path data) {
+        this.data = data;
+        this.ports = DevPorts.read(data).orElseThrow();
+    }
+
+    /** Waits until the tables list exactly these keys and sizes for a bucket. */
+    void awaitObjects(String bucket, Map<String, Integer> sizes) {
+        List<String> expected = new ArrayList<>();
+        sizes.forEach((key, size) -> expected.add(key + " " + size));
+        Awaitility.await("the tables have caught up with the log")
+                .atMost(CATCH_UP_TIMEOUT)
+                .ignoreExceptionsInstanceOf(SQLException.class) // The tables may not exist yet.
+                .untilAsserted(() ->
+                        assertThat(
+                                        query(
+                                                "select key || ' ' || size_bytes"
+                                                        + " from current_objects join buckets"
+                                                        + " using (bucket_id) where name = '"
+                                                        + bucket
+                                                        + "'"))
+                                .containsExactlyInAnyOrderElementsOf(expected));
+    }
+
+    /** Runs every example query. Those about data that every cluster has must return rows. */
+    void runExampleQueries() throws Exception {
+        List<String> empty = new ArrayList<>();
+        for (String text : Files.readString(EXAMPLES.resolve("queries.sql")).split(";\n", -1)) {
+            if (!text.isBlank() && query(text).isEmpty()) {
+                empty.add(text.strip().lines().findFirst().orElseThrow());
+            }
+        }
+        assertThat(empty)
+                .allMatch(title ->
+                        title.matches(".*(Repairs|Shard losses|Incomplete|whose loss|closed).*"));
+    }
+
+    /** Runs the example consumer as its header comment describes. */
+    void runExampleConsumer() throws Exception {
+        Process consumer =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                EXAMPLES.resolve("Placements.java").toString(),
+                                ports.bootstrapServers())
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+        String printed =
+                new String(consumer.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(consumer.waitFor()).isZero();
+        assertThat(printed.lines().toList())
+                .hasSize(14)
+                .allMatch(line -> line.matches("dc[1-4]-n[1-4] [1-9][0-9]*"));
+    }
+
+    /** Resets the tables while the projection is running. It must refill them. */
+    void resetTables() {
+        assertThat(command("reset", "--data", data.toString())).contains("the tables are empty");
+    }
+
+    void awaitNoLag() {
+        Awaitility.await("no lag")
+                .atMost(CATCH_UP_TIMEOUT)
+                .until(() ->
+                        command("lag", "--data", data.toString())
+                                .lines()
+                                .filter(line -> !line.startsWith("cyx.heartbeats"))
+                                .allMatch(line -> line.endsWith(" 0")));
+        Awaitility.await("the lag metric is zero")
+                .atMost(CATCH_UP_TIMEOUT)
+                .until(() -> metrics().contains("\ncyxcloud_projection_lag_records 0.0\n"));
+    }
+
+    private String metrics() throws IOException {
+        URI address = URI.create("http://" + GatewayMetricsProbe.address(data) + "/metrics");
+        try (InputStream in = address.toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private static String command(String... arguments) {
+        List<String> all = new ArrayList<>(List.of("projection"));
+        all.addAll(List.of(arguments));
+        StringWriter output = new StringWriter();
+        CommandLine line = CyxCloud.commandLine();
+        line.setOut(new PrintWriter(output, true));
+        line.setErr(new PrintWriter(output, true));
+        assertThat(line.execute(all.toArray(String[]::new))).as(output.toString()).isZero();
+        return output.toString();
+    }
+
+    private String url() {
+        return DevDatabase.jdbcUrl(ports.database());
+    }
+
+    /** Runs a query and returns its first column. */
+    private List<String> query(String sql) throws SQLException {
+        List<String> rows = new ArrayList<>();
+        try (Connection database = DriverManager.getConnection(url());
+                Statement statement = database.createStatement();
+                ResultSet found = statement.executeQuery(sql)) {
+            while (found.next()) {
+                rows.add(found.getString(1));
+            }
+        }
+        return rows;
+    }
+}

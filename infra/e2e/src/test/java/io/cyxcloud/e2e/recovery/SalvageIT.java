@@ -1,0 +1,266 @@
+package io.cyxcloud.e2e.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.server.logcopy.ArchiveDirectory;
+import io.cyxcloud.server.logcopy.LogCopy;
+import io.cyxcloud.server.logcopy.ManifestChain;
+import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.SharedCluster;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+import software.amazon.awssdk.core.ResponseBytes;
+import software.amazon.awssdk.core.async.AsyncRequestBody;
+import software.amazon.awssdk.core.async.AsyncResponseTransformer;
+import software.amazon.awssdk.services.s3.S3AsyncClient;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.ObjectVersion;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.PathMatcher;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Checks that a deleted bucket is recovered unchanged from a copy of the nodes' disks. */
+@ExtendWith(SharedCluster.class)
+class SalvageIT {
+    private static final String BUCKET = "salvaged";
+    private static final int PART = 5 << 20;
+    private static final int SMALL = 50_000;
+    private static final int SMALL_OBJECTS = 200;
+    private static final int INLINE_MAX = 16 << 10;
+    private static final PathMatcher LOG_COPY =
+            FileSystems.getDefault().getPathMatcher("glob:**/" + LogCopy.DIRECTORY + "/*");
+
+    @TempDir private Path copy;
+    private final Random random = new Random(7);
+    private final Path data;
+    private final S3AsyncClient s3;
+
+    SalvageIT(TestCluster cluster, S3AsyncClient s3) {
+        this.data = cluster.directory();
+        this.s3 = s3;
+    }
+
+    @Test
+    void salvagesBucketFromDisks() throws IOException {
+        s3.createBucket(b -> b.bucket(BUCKET)).join();
+        byte[] old = put("twice");
+        byte[] now = put("twice");
+        byte[] parts = putMultipart("in parts");
+        List<byte[]> small = putSmall();
+        awaitInLogCopies(SMALL_OBJECTS);
+        copyDisks();
+        List<String> keys = new ArrayList<>(List.of("twice", "in parts"));
+        IntStream.range(0, SMALL_OBJECTS).forEach(i -> keys.add(i + ""));
+        s3.deleteObjects(b ->
+                        b.bucket(BUCKET)
+                                .delete(d ->
+                                        d.objects(
+                                                keys.stream()
+                                                        .map(key ->
+                                                                ObjectIdentifier.builder()
+                                                                        .key(key)
+                                                                        .build())
+                                                        .toList())))
+                .join();
+        s3.deleteBucket(b -> b.bucket(BUCKET)).join();
+        String output =
+                Commands.output(
+                        "salvage",
+                        copy.toString(),
+                        "--to",
+                        "s3://",
+                        "--bucket",
+                        BUCKET,
+                        "--versions",
+                        "--key-file",
+                        data.resolve("keys/master.key").toString(),
+                        "--data",
+                        data.toString());
+        assertThat(output)
+                .contains(
+                        "%d versions of %d objects recovered"
+                                .formatted(3 + SMALL_OBJECTS, 2 + SMALL_OBJECTS));
+        for (int i = 0; i < SMALL_OBJECTS; i++) {
+            ResponseBytes<GetObjectResponse> restored = get(i + "", null);
+            assertThat(restored.asByteArrayUnsafe()).as("%d", i).isEqualTo(small.get(i));
+            assertThat(restored.response().metadata()).containsEntry("colour", "blue");
+        }
+        assertThat(get("in parts", null).asByteArrayUnsafe()).isEqualTo(parts);
+        ResponseBytes<GetObjectResponse> newest = get("twice", null);
+        assertThat(newest.asByteArrayUnsafe()).isEqualTo(now);
+        assertThat(newest.response().contentType()).isEqualTo("text/x-lost");
+        assertThat(newest.response().metadata()).containsEntry("colour", "blue");
+        assertThat(newest.response().tagCount()).isEqualTo(1);
+        ObjectVersion noncurrent =
+                s3.listObjectVersions(b -> b.bucket(BUCKET).prefix("twice"))
+                        .join()
+                        .versions()
+                        .getLast();
+        assertThat(get("twice", noncurrent.versionId()).asByteArrayUnsafe()).isEqualTo(old);
+    }
+
+    /** Writes objects across the whole range of inline sizes. */
+    private List<byte[]> putSmall() {
+        List<byte[]> bodies = new ArrayList<>();
+        List<CompletableFuture<?>> puts = new ArrayList<>();
+        for (int i = 0; i < SMALL_OBJECTS; i++) {
+            byte[] body = bytes(i * INLINE_MAX / (SMALL_OBJECTS - 1));
+            bodies.add(body);
+            puts.add(put(i + "", body));
+        }
+        puts.forEach(CompletableFuture::join);
+        return bodies;
+    }
+
+    private byte[] put(String key) {
+        byte[] body = bytes(SMALL);
+        put(key, body).join();
+        return body;
+    }
+
+    private CompletableFuture<?> put(String key, byte[] body) {
+        return s3.putObject(
+                b ->
+                        b.bucket(BUCKET)
+                                .key(key)
+                                .contentType("text/x-lost")
+                                .metadata(Map.of("colour", "blue"))
+                                .tagging("kind=lost"),
+                AsyncRequestBody.fromBytes(body));
+    }
+
+    private byte[] putMultipart(String key) {
+        byte[] body = bytes(PART + SMALL);
+        String upload = s3.createMultipartUpload(b -> b.bucket(BUCKET).key(key)).join().uploadId();
+        List<CompletedPart> parts =
+                Stream.of(2, 1) // The upload order must not matter.
+                        .map(number -> {
+                            int from = (number - 1) * PART;
+                            int to = Math.min(body.length, number * PART);
+                            byte[] part = Arrays.copyOfRange(body, from, to);
+                            String etag =
+                                    s3.uploadPart(
+                                                    b ->
+                                                            b.bucket(BUCKET)
+                                                                    .key(key)
+                                                                    .uploadId(upload)
+                                                                    .partNumber(number),
+                                                    AsyncRequestBody.fromBytes(part))
+                                            .join()
+                                            .eTag();
+                            return CompletedPart.builder().partNumber(number).eTag(etag).build();
+                        })
+                        .toList()
+                        .reversed();
+        s3.completeMultipartUpload(b ->
+                        b.bucket(BUCKET)
+                                .key(key)
+                                .uploadId(upload)
+                                .multipartUpload(m -> m.parts(parts)))
+                .join();
+        return body;
+    }
+
+    /** Waits until every node that keeps a log copy has all the commit events. */
+    private void awaitInLogCopies(int count) {
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> {
+                    List<Path> copies = logCopies();
+                    assertThat(copies).hasSize(3);
+                    for (Path copy : copies) {
+                        assertThat(committed(copy)).isEqualTo(count);
+                    }
+                });
+    }
+
+    private List<Path> logCopies() throws IOException {
+        try (Stream<Path> tree = Files.walk(data.resolve("nodes"), 3)) {
+            return tree.filter(LOG_COPY::matches).toList();
+        }
+    }
+
+    private static long committed(Path copy) throws IOException {
+        AvroCodec<ObjectEvent> codec = AvroCodec.forEvents(ObjectEvent.class);
+        LongAdder count = new LongAdder();
+        ManifestChain chain = new ManifestChain(new ArchiveDirectory(copy));
+        chain.scan(
+                chain.lastConsistent(),
+                (_, records) ->
+                        records.stream()
+                                .filter(r -> r.topic().equals(Topics.OBJECT_EVENTS.name()))
+                                .map(r -> codec.decode(requireNonNull(r.value()).toArray()))
+                                .filter(SalvageIT::isSmall)
+                                .forEach(_ -> count.increment()));
+        return count.sum();
+    }
+
+    private static boolean isSmall(ObjectEvent event) {
+        return event instanceof ObjectCommitted committed
+                && committed.version().userMetadata().containsKey("colour")
+                && committed.version().body() instanceof Inline;
+    }
+
+    /** Copies the disks while the nodes run, which gives the state after a power cut. */
+    private void copyDisks() throws IOException {
+        Path nodes = data.resolve("nodes");
+        try (Stream<Path> tree = Files.walk(nodes)) {
+            tree.filter(Files::isRegularFile)
+                    .filter(file ->
+                            file.toString().endsWith(".seg")
+                                    || file.toString().contains(LogCopy.DIRECTORY))
+                    .forEach(this::copy);
+        }
+    }
+
+    private void copy(Path segment) {
+        Path target = copy.resolve(data.resolve("nodes").relativize(segment));
+        try {
+            Files.createDirectories(target.getParent());
+            Files.copy(segment, target);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private ResponseBytes<GetObjectResponse> get(String key, @Nullable String version) {
+        return s3.getObject(
+                        b -> b.bucket(BUCKET).key(key).versionId(version),
+                        AsyncResponseTransformer.toBytes())
+                .join();
+    }
+
+    private byte[] bytes(int count) {
+        byte[] bytes = new byte[count];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+}

@@ -1,0 +1,187 @@
+package io.cyxcloud.e2e.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.events.json.Json;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import picocli.CommandLine;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Checks that the state stores are rebuilt from the log, with the same listings and the same bytes.
+ */
+@Tag("faults")
+class StateLossIT {
+    @Test
+    void stateStoresAreRebuiltFromTheLog(@TempDir Path directory) throws Exception {
+        Path data = directory.resolve("data");
+        Map<String, Integer> written = new LinkedHashMap<>();
+        List<String> before;
+        try (TestCluster cluster = TestCluster.start(data, "dev.projection=true");
+                TestBucketClient objects = new TestBucketClient(cluster, "state")) {
+            objects.createBucket();
+            String digestsThen = "";
+            Instant then = Instant.EPOCH;
+            for (int i = 0; i < 60; i++) {
+                if (i == 30) {
+                    digestsThen = stdout("state", "digest", "--json", "--data", data.toString());
+                    then = Instant.now();
+                    Instant last = then.plusMillis(1);
+                    Awaitility.await().until(() -> Instant.now().isAfter(last));
+                }
+                String key = "dir" + i % 7 + "/object " + i;
+                int size = i % 10 == 0 ? 5_000_000 : i * 1_000;
+                objects.put(key, size);
+                written.put(key, size);
+            }
+            before = objects.keys();
+            assertThat(users(data, "create", "alice")).contains("created alice");
+            assertThat(users(data, "key", "create", "alice")).contains("aws_secret_access_key");
+            ProjectionScenario tables = new ProjectionScenario(data);
+            tables.awaitObjects("state", written);
+            tables.runExampleQueries();
+            tables.runExampleConsumer();
+            tables.resetTables();
+            assertReplayMatchesLiveState(data, directory);
+            assertReplayToTimeMatches(data, directory, then, digestsThen);
+        }
+        assertThat(before).containsExactlyInAnyOrderElementsOf(written.keySet());
+        delete(data.resolve("state"));
+        try (TestCluster cluster = TestCluster.start(data, "dev.projection=true");
+                TestBucketClient objects = new TestBucketClient(cluster, "state")) {
+            assertThat(objects.keys()).isEqualTo(before);
+            written.forEach((key, size) ->
+                    assertThat(objects.get(key))
+                            .as(key)
+                            .isEqualTo(TestBucketClient.content(key, size)));
+            assertThat(users(data, "key", "list", "alice")).containsPattern("[A-Z2-7]{20} +active");
+            objects.put("afterwards", 70_000);
+            assertThat(objects.keys()).contains("afterwards").hasSize(61);
+            written.put("afterwards", 70_000);
+            new ProjectionScenario(data).awaitObjects("state", written);
+            new ProjectionScenario(data).awaitNoLag();
+        }
+    }
+
+    /**
+     * Takes the digests of the live stores and replays the log to their positions, as an operator
+     * would.
+     */
+    private static void assertReplayMatchesLiveState(Path data, Path directory) throws IOException {
+        Path digests = directory.resolve("digests.json");
+        StringWriter live = new StringWriter();
+        assertThat(run(live, "state", "digest", "--json", "--data", data.toString())).isZero();
+        Files.writeString(digests, live.toString());
+        StringWriter replayed = new StringWriter();
+        assertThat(
+                        run(
+                                replayed,
+                                "replay",
+                                "--to",
+                                digests.toString(),
+                                "--into",
+                                directory.resolve("replayed").toString(),
+                                "--data",
+                                data.toString()))
+                .as(replayed.toString())
+                .isZero();
+        assertThat(replayed.toString()).contains("equal, all 10 partitions");
+        assertThat(directory.resolve("replayed").resolve("objects-3")).isDirectory();
+    }
+
+    private static String users(Path data, String... arguments) {
+        StringWriter output = new StringWriter();
+        String[] all =
+                Stream.of(
+                                Stream.of("user"),
+                                Stream.of(arguments),
+                                Stream.of("--data", data.toString()))
+                        .flatMap(part -> part)
+                        .toArray(String[]::new);
+        assertThat(run(output, all)).as(output.toString()).isZero();
+        return output.toString();
+    }
+
+    /** Chunk digests are not compared, because node acknowledgements may have arrived later. */
+    private static void assertReplayToTimeMatches(
+            Path data, Path directory, Instant then, String digestsThen) throws IOException {
+        String replayed =
+                stdout(
+                        "replay",
+                        "--to",
+                        then.toString(),
+                        "--json",
+                        "--into",
+                        directory.resolve("replayed-then").toString(),
+                        "--data",
+                        data.toString());
+        assertThat(nonChunkDigests(replayed)).hasSize(6).isEqualTo(nonChunkDigests(digestsThen));
+    }
+
+    /**
+     * Returns the digests of the tables that depend only on commands, which is all except chunks.
+     */
+    private static List<JsonNode> nonChunkDigests(String digests) throws IOException {
+        List<JsonNode> found = new ArrayList<>();
+        for (JsonNode digest : Json.MAPPER.readTree(digests)) {
+            if (!digest.required("table").asText().equals("CHUNKS")) {
+                found.add(digest);
+            }
+        }
+        return found;
+    }
+
+    private static String stdout(String... arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        CommandLine line = CyxCloud.commandLine();
+        line.setOut(new PrintWriter(out, true));
+        line.setErr(new PrintWriter(err, true));
+        assertThat(line.execute(arguments)).as("%s%s", out, err).isZero();
+        return out.toString();
+    }
+
+    private static int run(StringWriter output, String... arguments) {
+        CommandLine line = CyxCloud.commandLine();
+        line.setOut(new PrintWriter(output, true));
+        line.setErr(new PrintWriter(output, true));
+        return line.execute(arguments);
+    }
+
+    private static void delete(Path directory) throws IOException {
+        assertThat(directory).isDirectory();
+        try (Stream<Path> files = Files.walk(directory)) {
+            files.sorted(Comparator.reverseOrder())
+                    .forEach(file -> {
+                        try {
+                            Files.delete(file);
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    });
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.cyxcloud.e2e.support;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.cyxcloud.events.json.Json;
+import io.cyxcloud.testkit.cluster.TestCluster;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+
+/** A signed-in client of the console's API. */
+public final class ConsoleClient implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final HttpClient client = HttpClient.newHttpClient();
+    private final TestCluster cluster;
+
+    private String cookie = "";
+
+    public ConsoleClient(TestCluster cluster) throws IOException, InterruptedException {
+        this.cluster = cluster;
+        String pair =
+                Json.MAPPER
+                        .createObjectNode()
+                        .put("accessKey", cluster.roles().credentials().accessKey())
+                        .put("secret", cluster.roles().credentials().secret())
+                        .toString();
+        String set =
+                client.send(
+                                request("session")
+                                        .header("Content-Type", "application/json")
+                                        .POST(BodyPublishers.ofString(pair))
+                                        .build(),
+                                BodyHandlers.discarding())
+                        .headers()
+                        .firstValue("Set-Cookie")
+                        .orElseThrow();
+        cookie = set.substring(0, set.indexOf(';'));
+    }
+
+    public JsonNode getJson(String path) throws IOException, InterruptedException {
+        var response = client.send(request(path).build(), BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(path + ": " + response.body()).isEqualTo(200);
+        return Json.MAPPER.readTree(response.body());
+    }
+
+    /** Opens a stream of server-sent events. The caller must close it. */
+    public InputStream stream(String path) throws IOException, InterruptedException {
+        return client.send(request(path).build(), BodyHandlers.ofInputStream()).body();
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(
+                        URI.create(
+                                "http://127.0.0.1:%d/api/%s"
+                                        .formatted(cluster.roles().ports().console(), path)))
+                .timeout(TIMEOUT)
+                .header("Cookie", cookie);
+    }
+
+    @Override
+    public void close() {
+        client.shutdownNow();
+    }
+}

@@ -1,0 +1,65 @@
+package io.cyxcloud.e2e.support;
+
+import io.cyxcloud.cli.dev.DevCluster;
+import io.cyxcloud.server.roles.RoleKind;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Random;
+
+/** Kills, pauses and restarts a cluster's processes. */
+public final class ProcessFaults {
+    private static final Logger LOG = LoggerFactory.getLogger(ProcessFaults.class);
+
+    private final DevCluster cluster;
+    private final Random random;
+
+    public ProcessFaults(DevCluster cluster, Random random) {
+        this.cluster = cluster;
+        this.random = random;
+    }
+
+    public String anyOf(RoleKind kind) {
+        return anyOtherThan("", kind);
+    }
+
+    public String anyOtherThan(String role, RoleKind kind) {
+        List<String> names =
+                cluster.names(kind).stream().filter(name -> !name.equals(role)).toList();
+        return names.get(random.nextInt(names.size()));
+    }
+
+    /** Kills a role with SIGKILL. */
+    public void kill(String role) throws Exception {
+        LOG.info("killing {}", role);
+        cluster.stop(role);
+    }
+
+    public void start(String role) throws Exception {
+        cluster.start(role);
+    }
+
+    /** Freezes a role's process with SIGSTOP until {@link #resume}. */
+    public void pause(String role) throws Exception {
+        signal(role, "STOP");
+    }
+
+    public void resume(String role) throws Exception {
+        signal(role, "CONT");
+    }
+
+    private void signal(String role, String signal) throws Exception {
+        LOG.info("SIG{} to {}", signal, role);
+        signal(cluster.pid(role), signal);
+    }
+
+    /** Sends a signal such as {@code STOP} or {@code CONT} to a process. */
+    public static void signal(long pid, String signal) throws Exception {
+        Process kill = new ProcessBuilder("kill", "-" + signal, String.valueOf(pid)).start();
+        if (kill.waitFor() != 0) {
+            throw new IllegalStateException("kill -" + signal + " " + pid);
+        }
+    }
+}

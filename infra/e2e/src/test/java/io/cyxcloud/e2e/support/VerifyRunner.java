@@ -1,0 +1,60 @@
+package io.cyxcloud.e2e.support;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+
+import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.events.json.Json;
+
+import picocli.CommandLine;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runs {@code cyxcloud verify} against a test cluster. */
+public final class VerifyRunner {
+    private static final int EXIT_DIFFERENCES = 3;
+
+    private final Path data;
+
+    public VerifyRunner(Path data) {
+        this.data = data;
+    }
+
+    /** Runs the audit and returns one line per finding: kind, chunk, shard and node. */
+    public List<String> differences(String... options) throws JsonProcessingException {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        CommandLine line = CyxCloud.commandLine();
+        line.setOut(new PrintWriter(out));
+        line.setErr(new PrintWriter(err));
+        List<String> arguments =
+                new ArrayList<>(List.of("verify", "--json", "--data", data.toString()));
+        arguments.addAll(List.of(options));
+        int exit = line.execute(arguments.toArray(String[]::new));
+
+        List<String> lines = out.toString().lines().toList();
+        assertThat(lines).as(err.toString()).isNotEmpty();
+        List<String> found = new ArrayList<>();
+        for (String one : lines.subList(0, lines.size() - 1)) {
+            found.add(difference(Json.MAPPER.readTree(one)));
+        }
+        assertThat(exit).as(err + "\n" + out).isEqualTo(found.isEmpty() ? 0 : EXIT_DIFFERENCES);
+        return found;
+    }
+
+    private static String difference(JsonNode line) {
+        String chunk =
+                line.has("stream")
+                        ? " " + line.get("stream").asText() + "/" + line.get("chunk").asInt()
+                        : "";
+        String shard = line.has("shard") ? "/" + line.get("shard").asInt() : "";
+        String node = line.has("node") ? " on " + line.get("node").asText() : "";
+        return line.get("kind").asText() + chunk + shard + node;
+    }
+}

@@ -1,0 +1,118 @@
+package io.cyxcloud.testkit.cluster;
+
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.process.ChildProcess;
+
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.IntStream;
+
+/** A broker in a separate process, with all topics created. */
+public final class TestBroker implements AutoCloseable {
+    private final Path directory;
+    private final ConfigLoader settings;
+    private ChildProcess process;
+
+    private TestBroker(Path directory, ConfigLoader settings) throws IOException {
+        this.directory = directory;
+        this.settings = settings;
+        this.process = launch();
+    }
+
+    public static TestBroker start(Path directory) throws Exception {
+        ConfigLoader settings =
+                new ConfigLoader()
+                        .set("broker.port", String.valueOf(freePort()), "test")
+                        .set("broker.controllerPort", String.valueOf(freePort()), "test")
+                        .set("broker.dataDir", directory.resolve("broker").toString(), "test")
+                        .set("kafka.replicationFactor", "1", "test");
+        settings.set(
+                "kafka.bootstrapServers", "127.0.0.1:" + settings.load().broker().port(), "test");
+        TestBroker broker = new TestBroker(directory, settings);
+        try (BrokerLink link = new BrokerLink(broker.kafka())) {
+            link.awaitBroker();
+            var _ = link.createTopics();
+        }
+        return broker;
+    }
+
+    /** Returns the configuration for connecting to this broker. */
+    public CyxConfig.Kafka kafka() {
+        return settings.load().kafka();
+    }
+
+    /** Returns the same configuration with a wait limit of one second. */
+    public CyxConfig.Kafka kafkaWithShortWait() {
+        return settings.copy().set("kafka.waitMax", "1s", "test").load().kafka();
+    }
+
+    public ChildProcess process() {
+        return process;
+    }
+
+    /** Starts the broker again after it has exited. */
+    public void restart() throws Exception {
+        process = launch();
+        try (BrokerLink link = new BrokerLink(kafka())) {
+            link.awaitTopics();
+        }
+    }
+
+    /**
+     * Returns a read-committed consumer of the topic's first partitions, starting at the beginning.
+     */
+    public Consumer<byte[], byte[]> reader(Topic<?> topic, int partitions) {
+        Properties properties =
+                BrokerLink.access(kafka())
+                        .with(
+                                Map.of(
+                                        "isolation.level",
+                                        "read_committed",
+                                        "auto.offset.reset",
+                                        "earliest"));
+        Consumer<byte[], byte[]> consumer =
+                new KafkaConsumer<>(
+                        properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        consumer.assign(
+                IntStream.range(0, partitions)
+                        .mapToObj(p -> new TopicPartition(topic.name(), p))
+                        .toList());
+        return consumer;
+    }
+
+    @Override
+    public void close() {
+        process.close();
+    }
+
+    private ChildProcess launch() throws IOException {
+        Path file = Files.writeString(directory.resolve("broker.yaml"), settings.toYaml());
+        return ChildProcess.start(
+                new ChildProcess.Spec(
+                        "broker",
+                        List.of("-Xmx400m", "-XX:TieredStopAtLevel=1"),
+                        List.of("broker", "--config", file.toString()),
+                        directory.resolve("broker.log"),
+                        directory.resolve("broker.pid")));
+    }
+
+    public static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+}
