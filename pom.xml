@@ -49,12 +49,12 @@
     <jmh.version>1.37</jmh.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <!-- test classes at a time: two where none measures time -->
+    <!-- number of test JVMs per module -->
     <test.forks>1</test.forks>
-    <!-- JUnit tag expression that selects integration tests -->
-    <it.tags>!faults</it.tags>
-    <!-- The Vector API is an incubator module; Netty and RocksDB load native code. Vert.x asserts that its own thread
-         drops what is written to a connection which its client has just closed: it is the writer's. Collector and pages are the launcher's. -->
+    <!-- JUnit tag expression that selects the tests -->
+    <test.tags>!faults</test.tags>
+    <!-- The Vector API is an incubator module; Netty and RocksDB load native code. One Vert.x assertion is disabled: it fails
+         when a thread outside the event loop writes to a connection that the client has just closed. The garbage collector matches the launcher's. -->
     <jvm.flags>--add-modules=jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true -da:io.vertx.core.net.impl.VertxConnection -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:SweeperThreshold=100 -XX:+UseTransparentHugePages</jvm.flags>
   </properties>
 
@@ -62,15 +62,15 @@
     <dependencies>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>6.1.3</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
-      <!-- Jackson 3, which Flyway reads its settings with, shares the annotations of Jackson 2 -->
+      <!-- Flyway needs Jackson 3, which shares its annotations with Jackson 2 -->
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.21</version></dependency>
-      <!-- the broker has it, too -->
+      <!-- the version that the broker uses -->
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>0.9.6</version></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>2.20.0</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${aws.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- S3AsyncClient.crtBuilder needs only this; use the version that the SDK is built with -->
       <dependency><groupId>software.amazon.awssdk.crt</groupId><artifactId>aws-crt</artifactId><version>0.50.0</version></dependency>
-      <!-- Helm itself, and Kubernetes' schemas, for tests of the chart -->
+      <!-- Helm and the Kubernetes schemas, for the chart tests -->
       <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><version>0.0.15</version></dependency>
       <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><version>24.0.0</version></dependency>
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>1.68.0</version><type>pom</type><scope>import</scope></dependency>
@@ -98,15 +98,20 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-api</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams-test-utils</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version></dependency>
+      <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-to-slf4j</artifactId><version>2.25.5</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId><version>${kafka.version}</version></dependency>
-      <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server</artifactId><version>${kafka.version}</version></dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId><artifactId>kafka-server</artifactId><version>${kafka.version}</version>
+        <!-- Logback is the only logging backend; log4j-to-slf4j forwards the broker's few Log4j calls -->
+        <exclusions><exclusion><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>10.1.3</version></dependency>
       <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>${avro.version}</version></dependency>
       <dependency>
         <groupId>io.apicurio</groupId><artifactId>apicurio-registry-avro-serde-kafka</artifactId><version>${apicurio.version}</version>
         <exclusions>
-          <!-- Vert.x 4 beside Vert.x 5 -->
+          <!-- would add Vert.x 4 next to Vert.x 5 -->
           <exclusion><groupId>io.kiota</groupId><artifactId>kiota-http-vertx</artifactId></exclusion>
         </exclusions>
       </dependency>
@@ -161,6 +166,7 @@
         <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
+        <plugin><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
         <plugin>
           <groupId>org.apache.avro</groupId><artifactId>avro-maven-plugin</artifactId><version>${avro.version}</version>
@@ -194,12 +200,99 @@
         <configuration>
           <release combine.self="override"/>
           <source>25</source><target>25</target>
-          <fork>true</fork><showWarnings>true</showWarnings><parameters>true</parameters>
+          <parameters>true</parameters>
           <compilerArgs>
+            <arg>--add-modules=jdk.incubator.vector</arg>
+            <!-- The -J options apply when Maven runs on an older JDK and forks javac. Otherwise .mvn/jvm.config applies.
+                 Each run is too short to benefit from the optimizing JIT compiler. -->
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseSerialGC</arg>
+            <arg>-J-XX:MetaspaceSize=256m</arg>
+            <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
+          </compilerArgs>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
+        <configuration><forkCount>${test.forks}</forkCount><argLine>${jvm.flags} -Xmx1g</argLine><trimStackTrace>false</trimStackTrace><groups>${test.tags}</groups></configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
+        <configuration>
+          <argLine>${jvm.flags} -Xmx1g -XX:MaxDirectMemorySize=2g</argLine><trimStackTrace>false</trimStackTrace>
+          <groups>${test.tags}</groups>
+        </configuration>
+        <executions><execution><id>integration-tests</id><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <!-- Runs only the tests tagged "faults": fault suites, and tests that need root or system packages (see .ci/run). -->
+      <id>faults</id>
+      <properties><test.tags>faults</test.tags></properties>
+    </profile>
+    <profile>
+      <!-- Reuses the classes of the previous build: `mvn verify && mvn verify -Pfaults,prebuilt`. -->
+      <id>prebuilt</id>
+      <properties><spotless.check.skip>true</spotless.check.skip></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions><execution><id>default-compile</id><phase>none</phase></execution><execution><id>default-testCompile</id><phase>none</phase></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The launcher's build (-Dquick): no static checks and no tests. The test steps are unbound, because a skipped step
+           still downloads its dependencies. The separate directory keeps unchecked classes out of `mvn verify`. -->
+      <id>quick</id>
+      <activation><property><name>quick</name></property></activation>
+      <build>
+        <directory>${project.basedir}/target/quick</directory>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions><execution><id>rules</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions><execution><id>default-testResources</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions><execution><id>default-testCompile</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions><execution><id>fixtures</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions><execution><id>integration-tests</id><phase>none</phase></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Compiler warnings, Error Prone and NullAway. Every finding fails the build. -->
+      <id>checks</id>
+      <activation><property><name>!quick</name></property></activation>
+      <build><plugins><plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <showWarnings>true</showWarnings>
+          <compilerArgs combine.children="append">
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>--add-modules=jdk.incubator.vector</arg>
             <arg>-Xlint:all,-processing,-serial,-incubating,-classfile,-options</arg>
             <arg>-Werror</arg>
             <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.*sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
@@ -213,46 +306,18 @@
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
             <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
             <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-            <!-- each run is too short for the optimising compiler to pay -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J-XX:MetaspaceSize=256m</arg>
-            <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
             <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
           </annotationProcessorPaths>
         </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
-        <configuration><forkCount>${test.forks}</forkCount><argLine>${jvm.flags} -Xmx1g</argLine><trimStackTrace>false</trimStackTrace></configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
-        <configuration>
-          <argLine>${jvm.flags} -Xmx1g -XX:MaxDirectMemorySize=2g</argLine><trimStackTrace>false</trimStackTrace>
-          <groups>${it.tags}</groups>
-        </configuration>
-        <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
-      </plugin>
-    </plugins>
-  </build>
-
-  <profiles>
-    <profile>
-      <!-- Runs only the fault suites: integration tests tagged "faults". Some mount file systems and need root. -->
-      <id>faults</id>
-      <properties><it.tags>faults</it.tags></properties>
-      <build><plugins><plugin>
-        <artifactId>maven-surefire-plugin</artifactId><configuration><skipTests>true</skipTests></configuration>
       </plugin></plugins></build>
     </profile>
     <profile>
       <!-- The formatter needs Maven itself on JDK 25: `JAVA_HOME=<jdk 25> mvn verify` checks, `mvn spotless:apply` formats. -->
       <id>format</id>
-      <activation><jdk>[25,)</jdk></activation>
+      <activation><jdk>[25,)</jdk><property><name>!quick</name></property></activation>
       <build><plugins><plugin>
         <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
         <configuration><java>

@@ -12,7 +12,7 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.apicurio</groupId><artifactId>apicurio-registry-avro-serde-kafka</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
-    <!-- for StreamsClients, whose users have it anyway -->
+    <!-- for StreamsClients; modules that use it declare Kafka Streams themselves -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><optional>true</optional></dependency>
   </dependencies>
   <build>
@@ -22,7 +22,7 @@
   </build>
   <profiles>
     <profile>
-      <!-- against the real Apicurio Registry, a download of 158 MB: mvn verify -Pregistry -pl events -->
+      <!-- Tests against a real Apicurio Registry (a 158 MB download): mvn verify -Pregistry -pl events -->
       <id>registry</id>
       <build>
         <plugins>

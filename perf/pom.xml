@@ -16,7 +16,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- JMH writes its harness beside Error Prone's checks, which skip generated sources. -->
+        <!-- JMH generates its harness. Error Prone skips generated sources. -->
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <annotationProcessorPaths combine.children="append">
@@ -26,4 +26,22 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Writes the class path of `./cyxcloud bench`. -->
+      <id>quick</id>
+      <activation><property><name>quick</name></property></activation>
+      <build><plugins><plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions><execution>
+          <phase>package</phase><goals><goal>run</goal></goals>
+          <configuration><target>
+            <pathconvert property="bench.classpath" refid="maven.runtime.classpath"/>
+            <echo file="${project.build.directory}/classpath" message="${bench.classpath}"/>
+          </target></configuration>
+        </execution></executions>
+      </plugin></plugins></build>
+    </profile>
+  </profiles>
 </project>

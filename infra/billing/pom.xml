@@ -26,7 +26,7 @@
 
   <profiles>
     <profile>
-      <!-- payments on Solana's own virtual machine, a download of 46 MB with npm -->
+      <!-- Tests payments on the Solana virtual machine (a 46 MB download through npm). -->
       <id>solana</id>
       <build>
         <plugins>

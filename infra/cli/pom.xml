@@ -25,7 +25,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <!-- `cyxcloud version` reads it -->
+        <!-- `cyxcloud version` reads the manifest -->
         <configuration><archive><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive></configuration>
       </plugin>
     </plugins>

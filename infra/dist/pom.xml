@@ -8,33 +8,63 @@
   <name>CyxCloud dist</name>
   <description>The assembled class path and the deployment files</description>
 
+  <properties>
+    <dist.lib>${project.basedir}/target/dist/lib</dist.lib>
+    <!-- 110 MiB -->
+    <dist.bytesMax>115343360</dist.bytesMax>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>cli</artifactId></dependency>
-    <dependency><groupId>io.cyxcloud</groupId><artifactId>perf</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 
   <build>
     <plugins>
       <plugin>
-        <!-- target/dist/lib is the class path of ./cyxcloud: this jar and everything it needs. -->
-        <artifactId>maven-clean-plugin</artifactId>
+        <!-- Assembles and checks the class path of ./cyxcloud. -->
+        <artifactId>maven-antrun-plugin</artifactId>
         <executions><execution>
-          <id>empty-lib</id><phase>prepare-package</phase><goals><goal>clean</goal></goals>
-          <configuration>
-            <excludeDefaultDirectories>true</excludeDefaultDirectories>
-            <filesets><fileset><directory>${project.build.directory}/dist/lib</directory></fileset></filesets>
-          </configuration>
-        </execution></executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions><execution>
-          <id>lib</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
-          <configuration>
-            <includeScope>runtime</includeScope>
-            <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
-          </configuration>
+          <id>lib</id><phase>package</phase><goals><goal>run</goal></goals>
+          <configuration><target>
+            <delete dir="${dist.lib}"/>
+            <copy todir="${dist.lib}" flatten="true">
+              <restrict><path refid="maven.runtime.classpath"/><name name="*.jar"/></restrict>
+            </copy>
+
+            <!-- Keep only the native libraries for Linux on this architecture. Each library names it differently. -->
+            <condition property="rocksdb.platform" value="linux64" else="linux-${os.arch}"><os arch="amd64"/></condition>
+            <condition property="snappy.arch" value="x86_64" else="${os.arch}"><os arch="amd64"/></condition>
+            <macrodef name="keep-native">
+              <attribute name="jar"/>
+              <attribute name="library"/>
+              <sequential>
+                <local name="file"/>
+                <pathconvert property="file"><fileset dir="${dist.lib}" includes="@{jar}-*.jar"/></pathconvert>
+                <fail message="@{jar} has no native library @{library}. Build on Linux (x86-64 or AArch64).">
+                  <condition><resourcecount count="0"><zipfileset src="${file}" includes="@{library}"/></resourcecount></condition>
+                </fail>
+                <zip destfile="${file}.tmp" filesonly="true" modificationtime="2026-01-01T00:00:00">
+                  <zipfileset src="${file}" excludes="**/*.so **/*.dll **/*.dylib **/*.jnilib"/>
+                  <zipfileset src="${file}" includes="@{library}"/>
+                </zip>
+                <move file="${file}.tmp" tofile="${file}"/>
+              </sequential>
+            </macrodef>
+            <keep-native jar="rocksdbjni" library="librocksdbjni-${rocksdb.platform}.so"/>
+            <keep-native jar="zstd-jni" library="linux/${os.arch}/*.so"/>
+            <keep-native jar="snappy-java" library="org/xerial/snappy/native/Linux/${snappy.arch}/libsnappyjava.so"/>
+
+            <fileset id="forbidden" dir="${dist.lib}"
+                     includes="perf-* jmh-* *testkit* *-tests.jar *-test-utils-* junit-* assertj-* awaitility-* archunit-* log4j-core-*"/>
+            <fail message="The distribution must not contain ${toString:forbidden}. Use test scope or an exclusion.">
+              <condition><resourcecount refid="forbidden" when="greater" count="0"/></condition>
+            </fail>
+            <length property="dist.bytes" mode="all"><fileset dir="${dist.lib}"/></length>
+            <fail message="The distribution has ${dist.bytes} bytes, above the limit of ${dist.bytesMax}. Remove a dependency.">
+              <condition><length mode="all" when="greater" length="${dist.bytesMax}"><fileset dir="${dist.lib}"/></length></condition>
+            </fail>
+          </target></configuration>
         </execution></executions>
       </plugin>
     </plugins>

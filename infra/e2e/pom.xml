@@ -18,11 +18,11 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>iam</artifactId><scope>test</scope></dependency>
     <dependency><groupId>software.amazon.awssdk.crt</groupId><artifactId>aws-crt</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.minio</groupId><artifactId>minio</artifactId><version>9.0.4</version><scope>test</scope></dependency>
-    <!-- the client's HTTP, whose own artifact is for Gradle alone -->
+    <!-- MinIO's HTTP client; the plain okhttp artifact resolves only with Gradle -->
     <dependency><groupId>com.squareup.okhttp3</groupId><artifactId>okhttp-jvm</artifactId><version>5.5.1</version><scope>test</scope></dependency>
     <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><scope>test</scope></dependency>
-    <!-- a worker that tests run; 4.2.0 is the last of 4.2 that there is of its file connector -->
+    <!-- the Kafka Connect worker; 4.2.0 is the latest 4.2 release of the file connector -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><version>4.2.0</version><scope>test</scope></dependency>
   </dependencies>
@@ -32,7 +32,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- a child process goes by its file alone: were it to read this, no broker would be found -->
+          <!-- Child processes must use only their configuration file. One that inherits this variable finds no broker. -->
           <environmentVariables><CYXCLOUD_BROKER_PORT>0</CYXCLOUD_BROKER_PORT></environmentVariables>
         </configuration>
       </plugin>
@@ -41,7 +41,7 @@
 
   <profiles>
     <profile>
-      <!-- test clusters are containers of the image CYX_IMAGE where there is an engine -->
+      <!-- Runs test clusters as containers of the image CYX_IMAGE, if a container engine is available. -->
       <id>containers</id>
       <build>
         <plugins>
@@ -50,10 +50,10 @@
             <configuration>
               <systemPropertyVariables><containers>true</containers></systemPropertyVariables>
               <environmentVariables>
-                <!-- both pull images from a registry: what cleans up after a killed JVM, and a look at the disk -->
+                <!-- the cleanup container and the disk check would pull images from a registry -->
                 <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
                 <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
-                <!-- clusters are on this machine's network -->
+                <!-- clusters use the host network -->
                 <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
               </environmentVariables>
             </configuration>
@@ -62,7 +62,7 @@
       </build>
     </profile>
     <profile>
-      <!-- tests under faults run for minutes, and the large object is the largest there is -->
+      <!-- Runs the fault tests for five minutes, and uploads an object of the maximum size. -->
       <id>long</id>
       <build>
         <plugins>

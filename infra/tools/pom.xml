@@ -11,7 +11,7 @@
 
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>server</artifactId></dependency>
-    <!-- for our converter; Kafka Connect has it -->
+    <!-- for the converter; the Connect worker provides it -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></dependency>

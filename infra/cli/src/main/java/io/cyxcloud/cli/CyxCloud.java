@@ -67,6 +67,7 @@ import java.util.Set;
 @Command(
         name = "cyxcloud",
         description = "S3-compatible, erasure-coded object store on an event log.",
+        footer = "In a source checkout, './cyxcloud bench' runs the benchmarks.",
         synopsisSubcommandLabel = "COMMAND")
 public final class CyxCloud {
     private static final List<Class<?>> COMMANDS =

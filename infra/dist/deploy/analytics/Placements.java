@@ -14,7 +14,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * Example Kafka consumer that sums the bytes placed on each node. It reads the available placement
  * events and exits. The next run resumes from the consumer group's committed offsets.
  *
- * <pre>java -cp 'perf/target/dist/lib/*' infra/deploy/analytics/Placements.java 127.0.0.1:9092</pre>
+ * <pre>java -cp 'infra/dist/target/dist/lib/*' infra/dist/deploy/analytics/Placements.java 127.0.0.1:9092</pre>
  */
 class Placements {
     public static void main(String[] arguments) {
