@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.ingest.erasure.core.Coder;
 
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
@@ -41,12 +39,8 @@ class CodersTest {
     }
 
     @Test
+    @Tag("faults") // needs the Debian package libisal2
     void usesIsalWhenInstalled() {
-        boolean installed =
-                List.of("/usr/lib/x86_64-linux-gnu", "/usr/lib/aarch64-linux-gnu", "/usr/lib64")
-                        .stream()
-                        .anyMatch(dir -> Files.exists(Path.of(dir, "libisal.so.2")));
-        Assumptions.assumeTrue(installed, "ISA-L is not installed (Debian: libisal2)");
         assertThat(names(Coders.available())).contains("isal");
     }
 

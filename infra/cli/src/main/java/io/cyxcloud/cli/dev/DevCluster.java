@@ -1,6 +1,7 @@
 package io.cyxcloud.cli.dev;
 
 import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.placement.projection.LocalPostgres;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
@@ -57,7 +58,7 @@ public final class DevCluster implements AutoCloseable {
     private final StartupWatch startup;
     private final Consumer<String> report;
     private final Map<String, RoleSpec> specs = new LinkedHashMap<>();
-    private @Nullable DevDatabase database;
+    private @Nullable LocalPostgres database;
     private volatile boolean brokersStarted;
 
     /**
@@ -167,7 +168,7 @@ public final class DevCluster implements AutoCloseable {
             if (reconciliation
                     .state()
                     .reconciling()) { // The CLI cannot finish the reconciliation while the cluster
-                                      // is down.
+                // is down.
                 reconciliation.run();
             }
         }
@@ -283,7 +284,7 @@ public final class DevCluster implements AutoCloseable {
     public void close() throws IOException {
         // closed in reverse order, each even if an earlier one fails
         try (directory;
-                DevDatabase _ = database;
+                LocalPostgres _ = database;
                 children) {
             local.close();
         }

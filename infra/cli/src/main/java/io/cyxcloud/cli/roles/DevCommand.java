@@ -39,7 +39,7 @@ public final class DevCommand implements Callable<Integer> {
             paramLabel = "N",
             description =
                     "Number of storage nodes, spread over four datacenters: 6 (class COMPACT only)"
-                        + " to 64. Can only be increased once there is data. Default: 14.")
+                            + " to 64. Can only be increased once there is data. Default: 14.")
     private @Nullable String nodes;
 
     @Option(
@@ -47,7 +47,7 @@ public final class DevCommand implements Callable<Integer> {
             paramLabel = "N",
             description =
                     "Number of Kafka brokers, one process each. Cannot be changed after the first"
-                        + " start. Default: 1.")
+                            + " start. Default: 1.")
     private @Nullable String brokers;
 
     @Option(
@@ -55,7 +55,7 @@ public final class DevCommand implements Callable<Integer> {
             paramLabel = "N",
             description =
                     "Number of metadata instances. If more than one, each runs in a separate"
-                        + " process. Default: 1.")
+                            + " process. Default: 1.")
     private @Nullable String placements;
 
     @Option(
@@ -63,14 +63,14 @@ public final class DevCommand implements Callable<Integer> {
             paramLabel = "N",
             description =
                     "Number of gateways. If more than one, each runs in a separate process."
-                        + " Default: 1.")
+                            + " Default: 1.")
     private @Nullable String gateways;
 
     @Option(
             names = "--projection",
             description =
-                    "Project the event log into PostgreSQL tables. Starts a local database unless"
-                        + " projection.jdbcUrl is set.")
+                    "Project the event log into PostgreSQL tables. Starts a server from the"
+                            + " installed PostgreSQL unless projection.jdbcUrl is set.")
     private boolean projection;
 
     @Option(

@@ -15,16 +15,13 @@ import io.cyxcloud.server.status.core.LogRates;
 import io.cyxcloud.server.status.core.RedundancySummary;
 import io.cyxcloud.shardstore.node.ShardOperation;
 
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Checks that dashboards and alerts use existing label values. {@code MetricsIT} checks that a real
@@ -60,17 +57,11 @@ class DeployedQueryTest {
     }
 
     @Test
+    @Tag("faults") // needs the Debian package prometheus
     void promtoolAcceptsRules() throws Exception {
-        Path tool =
-                Stream.of(System.getenv("PATH").split(":", -1))
-                        .map(directory -> Path.of(directory, "promtool"))
-                        .filter(Files::isExecutable)
-                        .findFirst()
-                        .orElse(null);
-        Assumptions.assumeTrue(tool != null, "promtool is not installed (package prometheus)");
         Process check =
                 new ProcessBuilder(
-                                String.valueOf(tool),
+                                "promtool",
                                 "check",
                                 "config",
                                 DeployedQuery.DIRECTORY

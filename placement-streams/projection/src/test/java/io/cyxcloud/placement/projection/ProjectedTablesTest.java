@@ -8,14 +8,17 @@ import io.cyxcloud.events.query.VersionsQuery;
 import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.testkit.Seeds;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -28,15 +31,20 @@ import java.util.function.UnaryOperator;
 /**
  * Projects a random log into a real PostgreSQL with varying batch boundaries and injected failures.
  */
+@Tag("faults") // needs PostgreSQL
 class ProjectedTablesTest {
-    private static EmbeddedPostgres postgres;
+    private static LocalPostgres postgres;
+    private static int port;
 
     private final long seed = Seeds.next();
     private final Random random = new Random(seed);
 
     @BeforeAll
-    static void start() throws IOException {
-        postgres = EmbeddedPostgres.start();
+    static void start(@TempDir Path directory) throws IOException {
+        try (ServerSocket free = new ServerSocket(0)) {
+            port = free.getLocalPort();
+        }
+        postgres = LocalPostgresTest.startReady(directory, port);
     }
 
     @AfterAll
@@ -224,7 +232,7 @@ class ProjectedTablesTest {
 
     private static TestSchema schema(List<ConsumerRecord<byte[], byte[]>> records)
             throws SQLException {
-        TestSchema schema = new TestSchema(postgres);
+        TestSchema schema = new TestSchema(LocalPostgres.jdbcUrl(port));
         schema.begin(records);
         return schema;
     }

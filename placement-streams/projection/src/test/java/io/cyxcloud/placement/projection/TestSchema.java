@@ -4,7 +4,6 @@ import io.cyxcloud.placement.projection.ProjectionPositions.OffsetAdvance;
 import io.cyxcloud.placement.projection.ProjectionPositions.Position;
 import io.cyxcloud.placement.projection.core.Table;
 import io.cyxcloud.placement.projection.core.Tables;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -32,9 +31,8 @@ final class TestSchema implements AutoCloseable {
             new ProjectionBatch.RecordFolder(_ -> RandomLog.PARTITIONS);
     private Connection database;
 
-    TestSchema(EmbeddedPostgres postgres) throws SQLException {
+    TestSchema(String url) throws SQLException {
         String schema = "s" + count++;
-        String url = postgres.getJdbcUrl("postgres", "postgres");
         this.config =
                 new ProjectionConfig(url + "&currentSchema=" + schema, "", "", Duration.ofDays(3));
         try (Connection any =
