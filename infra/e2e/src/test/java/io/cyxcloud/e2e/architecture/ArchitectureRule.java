@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
+import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +57,14 @@ record ArchitectureRule(String name, List<String> mustExist, ArchRule rule) {
 
     static ArchitectureRule dependsOnlyOn(String from, List<String> allowed) {
         return dependsOnlyOn(from, PROJECT_PACKAGES, allowed);
+    }
+
+    /** Forbids dependency cycles between any of the packages below {@code root}. */
+    static ArchitectureRule acyclic(String root) {
+        return new ArchitectureRule(
+                "no package cycles in " + root,
+                List.of(root + ".."),
+                SlicesRuleDefinition.slices().matching(root + ".(**)").should().beFreeOfCycles());
     }
 
     /** Forbids clocks, randomness, I/O, logging and frameworks. */

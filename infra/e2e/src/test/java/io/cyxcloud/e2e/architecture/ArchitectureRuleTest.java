@@ -44,6 +44,11 @@ class ArchitectureRuleTest {
     }
 
     @Test
+    void cycleBetweenPackageAndSubpackage() {
+        assertViolated(ArchitectureRule.acyclic(FIXTURE), "cycle.inner");
+    }
+
+    @Test
     void confinement() {
         List<String> types = List.of(FIXTURE + ".engine..");
         assertViolated(ArchitectureRule.confined(ALL, types, types), "Leaks");

@@ -2,13 +2,10 @@ package io.cyxcloud.e2e.architecture;
 
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -30,44 +27,66 @@ import java.util.stream.Stream;
 /** Checks module dependencies and package boundaries across all production classes. */
 class ArchitectureTest {
     private static final String ALL = "io.cyxcloud..";
-    private static final String EVENTS = "io.cyxcloud.events..";
-    private static final String SHARDS = "io.cyxcloud.shardstore..";
-    private static final String INGEST = "io.cyxcloud.ingest..";
-    private static final String PLACEMENT = "io.cyxcloud.placement..";
-    private static final String REPAIR = "io.cyxcloud.repair..";
-    private static final String S3 = "io.cyxcloud.s3..";
-    private static final String INFRA = "io.cyxcloud.infra..";
     private static final String PERF = "io.cyxcloud.perf..";
-    private static final String PLACEMENT_CLIENT = "io.cyxcloud.placement.client..";
     private static final String AVRO = "io.cyxcloud.events.avro..";
+
+    private static final List<String> EVENTS = packages("events");
+    private static final List<String> SHARD_CLIENT =
+            packages("shardstore.client", "shardstore.hash", "shardstore.protocol");
+    private static final List<String> INGEST = packages("ingest");
+    private static final List<String> PLACEMENT_CLIENT =
+            packages(
+                    "placement.api",
+                    "placement.client",
+                    "placement.listing",
+                    "placement.protocol",
+                    "placement.restore",
+                    "placement.selection");
+
+    /** The modules outside {@code infra/}, with their servers. */
+    private static final List<String> SERVICES =
+            packages("events", "shardstore", "ingest", "placement", "repair", "s3");
 
     private static final JavaClasses CLASSES =
             new ClassFileImporter()
                     .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                     .withImportOption(location -> !location.contains("jmh_generated"))
+                    .withImportOption(location -> !location.contains("-tests.jar"))
+                    .withImportOption(location -> !location.contains("io/cyxcloud/testkit/"))
                     .importPackages("io.cyxcloud");
 
     @TestFactory
     Stream<DynamicTest> moduleDependencies() {
-        return tests(
-                ArchitectureRule.dependsOnlyOn(EVENTS, List.of()),
-                ArchitectureRule.dependsOnlyOn(SHARDS, List.of(EVENTS)),
-                ArchitectureRule.dependsOnlyOn(
-                        INGEST,
-                        List.of(
-                                EVENTS,
-                                "io.cyxcloud.shardstore.protocol..",
-                                "io.cyxcloud.shardstore.hash..",
-                                "io.cyxcloud.shardstore.client..")),
-                ArchitectureRule.dependsOnlyOn(PLACEMENT, List.of(EVENTS)),
-                ArchitectureRule.dependsOnlyOn(
-                        REPAIR,
-                        List.of(EVENTS, INGEST, "io.cyxcloud.placement.core..", PLACEMENT_CLIENT)),
-                ArchitectureRule.dependsOnlyOn(S3, List.of(EVENTS, INGEST, PLACEMENT_CLIENT)),
-                ArchitectureRule.dependsOnlyOn(
-                        INFRA, List.of(EVENTS, SHARDS, INGEST, PLACEMENT, REPAIR, S3)),
-                ArchitectureRule.dependsOnlyOn(
-                        PERF, List.of(EVENTS, SHARDS, INGEST, PLACEMENT, REPAIR, S3, INFRA)));
+        return Stream.of(
+                        module(EVENTS, List.of()),
+                        module(SHARD_CLIENT, List.of(EVENTS)),
+                        module(packages("shardstore"), List.of(EVENTS)),
+                        module(INGEST, List.of(EVENTS, SHARD_CLIENT)),
+                        module(PLACEMENT_CLIENT, List.of(EVENTS)),
+                        module(packages("placement.projection"), List.of(EVENTS)),
+                        module(packages("placement"), List.of(EVENTS)),
+                        module(packages("repair"), List.of(EVENTS, INGEST, PLACEMENT_CLIENT)),
+                        module(packages("s3"), List.of(EVENTS, INGEST, PLACEMENT_CLIENT)),
+                        module(
+                                packages("simulator"),
+                                List.of(EVENTS, packages("placement", "repair"))),
+                        module(packages("server"), List.of(SERVICES)),
+                        module(packages("tools"), List.of(SERVICES, packages("server"))),
+                        module(packages("billing"), List.of(SERVICES, packages("server"))),
+                        module(
+                                packages("cli"),
+                                List.of(
+                                        SERVICES,
+                                        packages("server", "tools", "billing", "simulator"))),
+                        module(
+                                packages("perf"),
+                                List.of(SERVICES, packages("server", "tools", "cli"))))
+                .flatMap(tests -> tests);
+    }
+
+    @Test
+    void packagesAreFreeOfCycles() {
+        ArchitectureRule.acyclic("io.cyxcloud").check(CLASSES);
     }
 
     @TestFactory
@@ -83,8 +102,6 @@ class ArchitectureTest {
                 ArchitectureRule.pure("io.cyxcloud.events.node.."),
                 ArchitectureRule.pure("io.cyxcloud.events.repair.."),
                 ArchitectureRule.pure("io.cyxcloud.shardstore.hash.."),
-                ArchitectureRule.pure("io.cyxcloud.ingest.core.."),
-                ArchitectureRule.pure("io.cyxcloud.placement.core.."),
                 ArchitectureRule.pure("io.cyxcloud..core.."));
     }
 
@@ -99,7 +116,8 @@ class ArchitectureTest {
                         List.of(
                                 "io.cyxcloud..http..",
                                 "io.cyxcloud.placement.query..",
-                                PLACEMENT_CLIENT)),
+                                "io.cyxcloud.placement.protocol..",
+                                "io.cyxcloud.placement.client..")),
                 ArchitectureRule.confined(
                         ALL,
                         List.of("java.sql..", "org.flywaydb.."),
@@ -107,7 +125,11 @@ class ArchitectureTest {
                 ArchitectureRule.confined(
                         ALL,
                         List.of("org.rocksdb.."),
-                        List.of("io.cyxcloud..disk..", "io.cyxcloud..streams..")));
+                        packages(
+                                "shardstore.engine.index",
+                                "placement.store",
+                                "repair.streams",
+                                "perf.disk")));
     }
 
     /** Code that must survive a power cut writes through {@code DurableFiles}. */
@@ -148,20 +170,19 @@ class ArchitectureTest {
         return tests(ArchitectureRule.named(ALL), ArchitectureRule.nullMarked(ALL, AVRO));
     }
 
-    private static Stream<DynamicTest> tests(ArchitectureRule... rules) {
-        List<DynamicTest> tests = new ArrayList<>();
-        for (ArchitectureRule rule : rules) {
-            tests.add(DynamicTest.dynamicTest(rule.name(), () -> check(rule)));
-        }
-        return tests.stream();
+    private static List<String> packages(String... names) {
+        return Stream.of(names).map(name -> "io.cyxcloud." + name + "..").toList();
     }
 
-    private static void check(ArchitectureRule rule) {
-        for (String pattern : rule.mustExist()) {
-            assertThat(CLASSES.stream().anyMatch(resideInAPackage(pattern)))
-                    .as("a class in " + pattern)
-                    .isTrue();
-        }
-        rule.check(CLASSES);
+    /** Allows the packages of a module to use only each other and the listed modules. */
+    private static Stream<DynamicTest> module(List<String> own, List<List<String>> dependencies) {
+        List<String> allowed = new ArrayList<>(own);
+        dependencies.forEach(allowed::addAll);
+        return own.stream().flatMap(from -> tests(ArchitectureRule.dependsOnlyOn(from, allowed)));
+    }
+
+    private static Stream<DynamicTest> tests(ArchitectureRule... rules) {
+        return Stream.of(rules)
+                .map(rule -> DynamicTest.dynamicTest(rule.name(), () -> rule.check(CLASSES)));
     }
 }
