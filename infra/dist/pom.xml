@@ -45,7 +45,7 @@
                   <condition><resourcecount count="0"><zipfileset src="${file}" includes="@{library}"/></resourcecount></condition>
                 </fail>
                 <zip destfile="${file}.tmp" filesonly="true" modificationtime="2026-01-01T00:00:00">
-                  <zipfileset src="${file}" excludes="**/*.so **/*.dll **/*.dylib **/*.jnilib"/>
+                  <zipfileset src="${file}" excludes="**/*.so **/*.dll **/*.a **/*.dylib **/*.jnilib"/>
                   <zipfileset src="${file}" includes="@{library}"/>
                 </zip>
                 <move file="${file}.tmp" tofile="${file}"/>
