@@ -8,12 +8,9 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.Bytes;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -36,13 +33,11 @@ public final class EventFeed implements AutoCloseable {
     private static final int BYTES_MAX = 4 << 20;
 
     private static final int PARTITION_BYTES_MAX = 256 << 10;
-    private static final Duration POLL_MAX = Duration.ofMillis(500);
 
     private final Map<String, Topic<?>> topics = new HashMap<>();
     private final Map<Topic<?>, RecordDecoder<?>> decoders = new HashMap<>();
-    private final KafkaConsumer<byte[], byte[]> consumer;
+    private final LogReader reader;
     private final @Nullable Set<Bytes> keys;
-    private volatile boolean closed;
 
     /** A record that CyxCloud wrote. */
     public static final class Entry {
@@ -112,8 +107,9 @@ public final class EventFeed implements AutoCloseable {
             topics.put(topic.name(), topic);
             decoders.put(topic, RecordDecoder.lenient(topic, () -> partitionCount(topic)));
         }
-        this.consumer =
-                kafka.reader(
+        this.reader =
+                new LogReader(
+                        kafka,
                         Map.of(
                                 "auto.offset.reset",
                                 "earliest",
@@ -126,7 +122,7 @@ public final class EventFeed implements AutoCloseable {
         try {
             seekToStart(kafka, sinceMs);
         } catch (RuntimeException e) {
-            KafkaAccess.closeQuickly(consumer);
+            reader.close();
             throw e;
         }
     }
@@ -134,25 +130,17 @@ public final class EventFeed implements AutoCloseable {
     private void seekToStart(KafkaAccess kafka, Map<Topic<?>, Long> sinceMs) {
         Map<TopicPartition, Long> times = new HashMap<>();
         sinceMs.forEach((topic, since) ->
-                partitions(consumer.partitionsFor(topic.name()).size())
+                partitions(partitionCount(topic))
                         .forEach(p -> times.put(new TopicPartition(topic.name(), p), since)));
-        consumer.assign(times.keySet());
-        Map<TopicPartition, Long> found = RecordLookup.offsetsForTimes(kafka, consumer, times);
-        for (TopicPartition partition : times.keySet()) {
-            Long at = found.get(partition);
-            if (at == null) {
-                consumer.seekToEnd(List.of(partition));
-                var _ =
-                        consumer.position(
-                                partition); // seeks are lazy, so resolve the end offset now
-            } else {
-                consumer.seek(partition, at);
-            }
-        }
+        reader.assign(times.keySet());
+        // End offsets come first, so that a record appended between the two requests is read.
+        Map<TopicPartition, Long> offsets = new HashMap<>(reader.endOffsets(times.keySet()));
+        offsets.putAll(RecordCursor.offsetsSince(kafka, reader, times));
+        reader.seek(offsets);
     }
 
     private int partitionCount(Topic<?> topic) {
-        return consumer.partitionsFor(topic.name()).size();
+        return reader.partitions(topic.name()).size();
     }
 
     private IntStream partitions(int count) {
@@ -165,7 +153,7 @@ public final class EventFeed implements AutoCloseable {
 
     /** Passes all records up to the current end offsets to the sink, then returns. */
     public void drain(Sink sink) {
-        readTo(consumer.endOffsets(consumer.assignment()), sink);
+        reader.catchUp(record -> deliver(record, sink));
     }
 
     /**
@@ -182,32 +170,15 @@ public final class EventFeed implements AutoCloseable {
                 offsets.put(new TopicPartition(topic, partition), partitionEnds.get(partition));
             }
         });
-        offsets.keySet().retainAll(consumer.assignment());
-        consumer.assign(offsets.keySet());
-        readTo(
-                offsets,
-                entry -> {
-                    ConsumerRecord<byte[], byte[]> record = entry.record;
-                    TopicPartition partition =
-                            new TopicPartition(record.topic(), record.partition());
-                    if (record.offset() < offsets.getOrDefault(partition, 0L)) {
-                        sink.accept(entry);
-                    }
-                });
-    }
-
-    private void readTo(Map<TopicPartition, Long> endOffsets, Sink sink) {
-        while (!closed
-                && endOffsets.entrySet().stream()
-                        .anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
-            poll(sink);
-        }
+        offsets.keySet().retainAll(reader.assignment());
+        reader.assign(offsets.keySet());
+        reader.readTo(offsets, record -> deliver(record, sink));
     }
 
     /** Returns the current end offsets of each topic, indexed by partition. */
     public Map<String, List<Long>> endOffsets() {
         Map<String, List<Long>> endOffsets = new TreeMap<>();
-        consumer.endOffsets(consumer.assignment()).entrySet().stream()
+        reader.endOffsets(reader.assignment()).entrySet().stream()
                 .sorted(Comparator.comparingInt(end -> end.getKey().partition()))
                 .forEach(end ->
                         endOffsets
@@ -218,16 +189,8 @@ public final class EventFeed implements AutoCloseable {
 
     /** Passes records to the sink until {@link #close} is called, then closes the consumer. */
     public void run(Sink sink) {
-        try {
-            while (!closed) {
-                poll(sink);
-            }
-        } catch (WakeupException e) {
-            if (!closed) {
-                throw e;
-            }
-        } finally {
-            KafkaAccess.closeQuickly(consumer);
+        try (reader) {
+            reader.follow(record -> deliver(record, sink));
         }
     }
 
@@ -236,25 +199,22 @@ public final class EventFeed implements AutoCloseable {
      */
     @Override
     public void close() {
-        closed = true;
-        consumer.wakeup();
+        reader.stop();
     }
 
     /** Closes a feed that no thread runs. */
     public void closeIdle() {
-        closed = true;
-        KafkaAccess.closeQuickly(consumer);
+        reader.close();
     }
 
-    private void poll(Sink sink) {
-        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_MAX)) {
-            Topic<?> topic = topics.get(record.topic());
-            RecordDecoder<?> decoder = topic == null ? null : decoders.get(topic);
-            if (topic != null && decoder != null && isWanted(record)) {
-                Decoded<?> decoded = decoder.classify(record);
-                if (decoded instanceof Decoded.Valid || decoded instanceof Decoded.Newer) {
-                    sink.accept(new Entry(topic, decoded, record));
-                }
+    private void deliver(ConsumerRecord<byte[], byte[]> record, Sink sink) {
+
+        Topic<?> topic = topics.get(record.topic());
+        RecordDecoder<?> decoder = topic == null ? null : decoders.get(topic);
+        if (topic != null && decoder != null && isWanted(record)) {
+            Decoded<?> decoded = decoder.classify(record);
+            if (decoded instanceof Decoded.Valid || decoded instanceof Decoded.Newer) {
+                sink.accept(new Entry(topic, decoded, record));
             }
         }
     }

@@ -6,11 +6,8 @@ import io.cyxcloud.events.codec.UnknownSchemaException;
 import io.cyxcloud.events.topic.Topic;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.WakeupException;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -33,44 +30,38 @@ public final class EventTail<T> implements AutoCloseable {
         default void quarantined(LogPosition position, long timestampMs, String reason) {}
     }
 
-    private static final Duration POLL_MAX = Duration.ofMillis(500);
-
     private final Topic<T> topic;
     private final RecordDecoder<T> decoder;
-    private final KafkaConsumer<byte[], byte[]> consumer;
-    private volatile boolean closed;
+    private final LogReader reader;
 
     public EventTail(KafkaAccess kafka, Topic<T> topic, From from) {
         this.topic = topic;
 
-        this.consumer =
-                kafka.withShortTimeout()
-                        .reader(
-                                Map.of(
-                                        "auto.offset.reset",
-                                        from == From.NOW ? "latest" : "earliest",
-                                        "fetch.max.wait.ms",
-                                        500));
-        this.decoder = RecordDecoder.lenient(topic, () -> consumer.assignment().size());
+        this.reader =
+                new LogReader(
+                        kafka.withShortTimeout(),
+                        Map.of(
+                                "auto.offset.reset",
+                                from == From.NOW ? "latest" : "earliest",
+                                "fetch.max.wait.ms",
+                                500));
+        this.decoder = RecordDecoder.lenient(topic, () -> reader.assignment().size());
         try {
             seekToStart(from);
         } catch (RuntimeException e) {
-            KafkaAccess.closeQuickly(consumer);
+            reader.close();
             throw e;
         }
     }
 
     private void seekToStart(From from) {
-        List<TopicPartition> partitions =
-                consumer.partitionsFor(topic.name()).stream()
-                        .map(p -> new TopicPartition(p.topic(), p.partition()))
-                        .toList();
-        consumer.assign(partitions);
-        switch (from) {
-            case BEGINNING -> consumer.seekToBeginning(partitions);
-            case NOW -> consumer.seekToEnd(partitions);
-        }
-        partitions.forEach(consumer::position); // seeks are lazy, so resolve the positions now
+        List<TopicPartition> partitions = reader.partitions(topic.name());
+        reader.assign(partitions);
+        reader.seek(
+                switch (from) {
+                    case BEGINNING -> reader.beginningOffsets(partitions);
+                    case NOW -> reader.endOffsets(partitions);
+                });
     }
 
     /**
@@ -78,31 +69,18 @@ public final class EventTail<T> implements AutoCloseable {
      * a record.
      */
     public boolean topicExists() {
-        return !consumer.assignment().isEmpty();
+        return !reader.assignment().isEmpty();
     }
 
     /** Passes all records up to the current end offsets to the sink, then returns. */
     public void drain(Sink<T> sink) {
-        Map<TopicPartition, Long> endOffsets = consumer.endOffsets(consumer.assignment());
-        while (!closed
-                && endOffsets.entrySet().stream()
-                        .anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
-            poll(sink);
-        }
+        reader.catchUp(record -> deliver(record, sink));
     }
 
     /** Passes records to the sink until {@link #close} is called, then closes the consumer. */
     public void run(Sink<T> sink) {
-        try {
-            while (!closed) {
-                poll(sink);
-            }
-        } catch (WakeupException e) {
-            if (!closed) {
-                throw e;
-            }
-        } finally {
-            KafkaAccess.closeQuickly(consumer);
+        try (reader) {
+            reader.follow(record -> deliver(record, sink));
         }
     }
 
@@ -111,29 +89,25 @@ public final class EventTail<T> implements AutoCloseable {
      */
     @Override
     public void close() {
-        closed = true;
-        consumer.wakeup();
+        reader.stop();
     }
 
     /** Closes a tail that no thread runs. */
     public void closeIdle() {
-        closed = true;
-        KafkaAccess.closeQuickly(consumer);
+        reader.close();
     }
 
-    private void poll(Sink<T> sink) {
-        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_MAX)) {
-            LogPosition position = new LogPosition(record.partition(), record.offset());
-            switch (decoder.classify(record)) {
-                case Decoded.Valid<T> valid ->
-                        sink.accept(position, record.timestamp(), valid.value());
-                case Decoded.Foreign<T> foreign ->
-                        sink.quarantined(position, record.timestamp(), foreign.reason());
-                case Decoded.Padding<T> _ -> {}
-                case Decoded.Newer<T> newer ->
-                        throw UnknownSchemaException.at(
-                                topic.name(), record.partition(), record.offset(), newer.reason());
-            }
+    private void deliver(ConsumerRecord<byte[], byte[]> record, Sink<T> sink) {
+
+        LogPosition position = new LogPosition(record.partition(), record.offset());
+        switch (decoder.classify(record)) {
+            case Decoded.Valid<T> valid -> sink.accept(position, record.timestamp(), valid.value());
+            case Decoded.Foreign<T> foreign ->
+                    sink.quarantined(position, record.timestamp(), foreign.reason());
+            case Decoded.Padding<T> _ -> {}
+            case Decoded.Newer<T> newer ->
+                    throw UnknownSchemaException.at(
+                            topic.name(), record.partition(), record.offset(), newer.reason());
         }
     }
 

@@ -1,8 +1,8 @@
 package io.cyxcloud.events.log;
 
-import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 import java.time.Duration;
@@ -17,7 +17,8 @@ import java.util.Properties;
  * @param properties additional Kafka client properties, such as security settings
  */
 public record KafkaAccess(String bootstrapServers, Map<String, String> properties) {
-    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(20);
+    /** The group session timeout: how long a killed member keeps its partitions. */
+    static final int SESSION_MS = 10_000;
 
     /**
      * Defaults that let a client fail over from a frozen, partitioned or powered-off broker. For
@@ -80,10 +81,19 @@ public record KafkaAccess(String bootstrapServers, Map<String, String> propertie
     }
 
     /**
-     * Closes a consumer that is not in a group, without waiting up to half a second for its
-     * in-flight fetch.
+     * Opens a {@link #reader} in a consumer group, for a {@link ConsumerLoop}. A new group starts
+     * at the earliest offset.
+     *
+     * @param overrides additional client properties, which take precedence
      */
-    public static void closeQuickly(Consumer<?, ?> consumer) {
-        consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
+    public Consumer<byte[], byte[]> groupConsumer(String group, Map<String, ?> overrides) {
+        Map<String, Object> all = new HashMap<>();
+        all.put("group.id", group);
+        all.put("auto.offset.reset", "earliest");
+        all.put("session.timeout.ms", SESSION_MS);
+        // Each rebalance revokes all partitions, so positions reset to the committed offsets.
+        all.put("partition.assignment.strategy", RangeAssignor.class.getName());
+        all.putAll(overrides);
+        return reader(all);
     }
 }

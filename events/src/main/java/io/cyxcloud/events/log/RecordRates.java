@@ -2,10 +2,8 @@ package io.cyxcloud.events.log;
 
 import io.cyxcloud.events.topic.Topic;
 
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,37 +19,29 @@ public final class RecordRates implements AutoCloseable {
     private static final int REQUEST_TIMEOUT_MS = 5_000;
 
     private final KafkaAccess kafka;
-    private final KafkaConsumer<byte[], byte[]> consumer;
+    private final LogReader reader;
     private final Map<Topic<?>, List<TopicPartition>> partitions = new HashMap<>();
 
     public RecordRates(KafkaAccess kafka, List<Topic<?>> topics) {
         this.kafka = kafka;
-        this.consumer =
-                new KafkaConsumer<>(
-                        kafka.with(
-                                Map.of(
-                                        "enable.auto.commit",
-                                        false,
-                                        "default.api.timeout.ms",
-                                        REQUEST_TIMEOUT_MS,
-                                        "request.timeout.ms",
-                                        REQUEST_TIMEOUT_MS,
-                                        "allow.auto.create.topics",
-                                        false)),
-                        new ByteArrayDeserializer(),
-                        new ByteArrayDeserializer());
+        this.reader =
+                new LogReader(
+                        kafka,
+                        Map.of(
+                                "isolation.level",
+                                "read_uncommitted",
+                                "default.api.timeout.ms",
+                                REQUEST_TIMEOUT_MS,
+                                "request.timeout.ms",
+                                REQUEST_TIMEOUT_MS));
         try {
             for (Topic<?> topic : topics) {
-                partitions.put(
-                        topic,
-                        consumer.partitionsFor(topic.name()).stream()
-                                .map(p -> new TopicPartition(p.topic(), p.partition()))
-                                .toList());
+                partitions.put(topic, reader.partitions(topic.name()));
             }
             // nothing is fetched, but the consumer warns about end offsets of unassigned partitions
-            consumer.assign(partitions.values().stream().flatMap(List::stream).toList());
+            reader.assign(partitions.values().stream().flatMap(List::stream).toList());
         } catch (KafkaException e) {
-            consumer.close();
+            reader.close();
             throw new LogUnavailableException("no broker responded: " + e.getMessage(), e);
         }
     }
@@ -69,8 +59,8 @@ public final class RecordRates implements AutoCloseable {
         all.forEach(partition -> times.put(partition, nowMs - window.toMillis()));
         try {
             Map<TopicPartition, Long> startOffsets =
-                    RecordLookup.offsetsForTimes(kafka, consumer, times);
-            Map<TopicPartition, Long> endOffsets = consumer.endOffsets(all);
+                    RecordCursor.offsetsSince(kafka, reader, times);
+            Map<TopicPartition, Long> endOffsets = reader.endOffsets(all);
             Map<Topic<?>, Double> rates = new HashMap<>();
             partitions.forEach((topic, of) -> {
                 long records = 0;
@@ -89,6 +79,6 @@ public final class RecordRates implements AutoCloseable {
 
     @Override
     public void close() {
-        consumer.close();
+        reader.close();
     }
 }

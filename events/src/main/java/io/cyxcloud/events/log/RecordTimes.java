@@ -3,15 +3,10 @@ package io.cyxcloud.events.log;
 import io.cyxcloud.events.topic.Topic;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 
 /**
@@ -35,46 +30,18 @@ public final class RecordTimes {
      */
     public OptionalLong find(Topic<?> topic, LogPosition position) {
         TopicPartition partition = new TopicPartition(topic.name(), position.partition());
-        try (KafkaConsumer<byte[], byte[]> consumer = consumer()) {
+        try (RecordCursor cursor = RecordCursor.uncommitted(kafka, LOOKUP_TIMEOUT)) {
             if (position.partition() < 0
-                    || position.partition() >= consumer.partitionsFor(topic.name()).size()) {
+                    || position.partition() >= cursor.partitionCount(topic.name())) {
                 return OptionalLong.empty();
             }
-            consumer.assign(List.of(partition));
-            consumer.seekToBeginning(List.of(partition));
-            long begin = consumer.position(partition);
-            consumer.seekToEnd(List.of(partition));
-            if (position.offset() < begin || position.offset() >= consumer.position(partition)) {
-                return OptionalLong.empty();
-            }
-            consumer.seek(partition, position.offset());
-            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(LOOKUP_TIMEOUT)) {
-                return OptionalLong.of(record.timestamp());
-            }
-            throw new TimeoutException("no record was read within " + LOOKUP_TIMEOUT);
+            var _ = cursor.open(partition);
+            ConsumerRecord<byte[], byte[]> record =
+                    position.offset() < cursor.beginning() ? null : cursor.from(position.offset());
+            return record == null ? OptionalLong.empty() : OptionalLong.of(record.timestamp());
         } catch (KafkaException e) {
             throw new LogUnavailableException(
                     partition + " is not available: " + e.getMessage(), e);
         }
-    }
-
-    private KafkaConsumer<byte[], byte[]> consumer() {
-        return new KafkaConsumer<>(
-                kafka.with(
-                        Map.of(
-                                "enable.auto.commit",
-                                false,
-                                "auto.offset.reset",
-                                "none",
-                                "allow.auto.create.topics",
-                                false,
-                                "max.poll.records",
-                                1,
-                                "default.api.timeout.ms",
-                                (int) LOOKUP_TIMEOUT.toMillis(),
-                                "request.timeout.ms",
-                                (int) LOOKUP_TIMEOUT.toMillis())),
-                new ByteArrayDeserializer(),
-                new ByteArrayDeserializer());
     }
 }

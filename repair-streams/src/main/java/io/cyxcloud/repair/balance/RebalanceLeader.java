@@ -3,9 +3,9 @@ package io.cyxcloud.repair.balance;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.codec.UnreadableRecordException;
+import io.cyxcloud.events.log.ConsumerLoop;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.EventLog;
-import io.cyxcloud.events.log.GroupConsumer;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.topic.RecordKeys;
@@ -17,7 +17,7 @@ import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.errors.WakeupException;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +40,6 @@ public final class RebalanceLeader implements AutoCloseable {
     private static final String GROUP = "cyx-rebalance";
     private static final Duration POLL_MAX = Duration.ofMillis(100);
     private static final Duration BACKOFF = Duration.ofSeconds(5);
-    private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
 
     /**
      * Short steps keep batches small: readers notice twenty moves that start together, but not two.
@@ -50,18 +49,17 @@ public final class RebalanceLeader implements AutoCloseable {
     private final RecordDecoder<Heartbeat> decoder = RecordDecoder.lenient(Topics.HEARTBEATS);
     private final Rebalancer rebalancer;
     private final KafkaAccess kafka;
-    private final Consumer<byte[], byte[]> consumer;
-    private final Thread thread;
-    private boolean isLeader;
-    private long lastStepMs;
-    private volatile boolean closed;
+    private final ConsumerLoop loop;
 
-    private RebalanceLeader(
-            Rebalancer rebalancer, KafkaAccess kafka, Consumer<byte[], byte[]> consumer) {
+    private RebalanceLeader(Rebalancer rebalancer, KafkaAccess kafka) {
         this.kafka = kafka;
         this.rebalancer = rebalancer;
-        this.consumer = consumer;
-        this.thread = Thread.ofPlatform().name("rebalance").start(this::run);
+        this.loop =
+                new ConsumerLoop(
+                        "rebalance",
+                        List.of(Topics.HEARTBEATS),
+                        () -> kafka.groupConsumer(GROUP, Map.of("auto.offset.reset", "latest")),
+                        Candidate::new);
     }
 
     /** Starts the leader election. Does not take ownership of the log or the other arguments. */
@@ -74,17 +72,7 @@ public final class RebalanceLeader implements AutoCloseable {
             Supplier<BackgroundThrottle> throttle) {
         Rebalancer rebalancer =
                 new Rebalancer(limits, chunks, map, throttle, order -> append(log, order));
-        return new RebalanceLeader(
-                rebalancer,
-                kafka,
-                kafka.reader(
-                        Map.of(
-                                "group.id",
-                                GROUP,
-                                "auto.offset.reset",
-                                "latest",
-                                "session.timeout.ms",
-                                GroupConsumer.SESSION_MS)));
+        return new RebalanceLeader(rebalancer, kafka);
     }
 
     private static void append(EventLog log, ShardMoveRequested order) {
@@ -93,41 +81,42 @@ public final class RebalanceLeader implements AutoCloseable {
                         .join();
     }
 
-    private void run() {
-        try {
-            consumer.subscribe(List.of(Topics.HEARTBEATS.name()));
-            while (!closed) {
-                pollOnce();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            GroupConsumer.leave(consumer);
-        }
-    }
+    private final class Candidate implements ConsumerLoop.Handler {
+        private final Consumer<?, ?> consumer;
+        private boolean isLeader;
+        private long lastStepMs;
 
-    /** Polls and steps once. Survives any failure, because a later scan finds the missed moves. */
-    private void pollOnce() throws InterruptedException {
-        try {
-            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_MAX)) {
-                onHeartbeat(record);
+        Candidate(Consumer<?, ?> consumer) {
+            this.consumer = consumer;
+            rebalancer.reset();
+        }
+
+        @Override
+        public Duration pollTimeout() {
+            return POLL_MAX;
+        }
+
+        /** Stays the leader after a failed step, because a later scan finds the missed moves. */
+        @Override
+        public void onRecords(ConsumerRecords<byte[], byte[]> records) throws InterruptedException {
+            try {
+                records.forEach(RebalanceLeader.this::onHeartbeat);
+                long nowMs = System.currentTimeMillis();
+                if (consumer.assignment().isEmpty()) {
+                    rebalancer.reset();
+                    isLeader = false;
+                } else if (!isLeader) {
+                    rebalancer.takeOver(recentMoves(nowMs), nowMs);
+                    isLeader = true;
+                } else if (Math.abs(nowMs - lastStepMs) >= STEP_MS) {
+                    lastStepMs = nowMs;
+                    rebalancer.step(nowMs);
+                }
+
+            } catch (RuntimeException e) {
+                LOG.warn("rebalancing failed; retrying after a backoff: {}", e.toString());
+                Thread.sleep(BACKOFF);
             }
-            long nowMs = System.currentTimeMillis();
-            if (consumer.assignment().isEmpty()) {
-                rebalancer.reset();
-                isLeader = false;
-            } else if (!isLeader) {
-                rebalancer.takeOver(recentMoves(nowMs), nowMs);
-                isLeader = true;
-            } else if (Math.abs(nowMs - lastStepMs) >= STEP_MS) {
-                lastStepMs = nowMs;
-                rebalancer.step(nowMs);
-            }
-        } catch (WakeupException e) {
-            LOG.debug("poll was woken up", e);
-        } catch (RuntimeException e) {
-            LOG.warn("rebalancing failed; retrying after a backoff: {}", e.toString());
-            Thread.sleep(BACKOFF);
         }
     }
 
@@ -164,14 +153,6 @@ public final class RebalanceLeader implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        consumer.wakeup();
-        try {
-            if (!thread.join(CLOSE_MAX)) {
-                thread.interrupt();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        loop.close();
     }
 }

@@ -52,7 +52,8 @@ class RepairAgentTest {
     @Test
     void continuesAfterPollAndAppendFailures() {
         MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("earliest");
-        consumer.schedulePollTask(() -> consumer.setPollException(new KafkaException("fenced")));
+        MockConsumer<byte[], byte[]> failing = new MockConsumer<>("earliest");
+        failing.setPollException(new KafkaException("fenced"));
         consumer.schedulePollTask(() -> {
             consumer.updateBeginningOffsets(Map.of(PARTITION, 0L));
             consumer.rebalance(List.of(PARTITION));
@@ -63,10 +64,12 @@ class RepairAgentTest {
         RepairExecutor work =
                 new RepairExecutor(
                         new NoChunk(_ -> {}), never(), new Outcomes(1), new NoOpRepairListener());
-        try (RepairAgent _ = new RepairAgent(consumer, work, 4)) {
+        try (RepairAgent _ =
+                new RepairAgent(List.of(failing, consumer).iterator()::next, work, 4)) {
             Awaitility.await().atMost(MAX).until(() -> committed(consumer) == 1);
         }
         assertThat(outcomeCount).hasValue(2);
+        assertThat(failing.closed()).isTrue();
         assertThat(consumer.closed()).isTrue();
     }
 
@@ -91,7 +94,7 @@ class RepairAgentTest {
                 });
         RepairExecutor work =
                 new RepairExecutor(chunks, never(), new Outcomes(0), new NoOpRepairListener());
-        try (RepairAgent _ = new RepairAgent(consumer, work, 2)) {
+        try (RepairAgent _ = new RepairAgent(() -> consumer, work, 2)) {
             Awaitility.await().atMost(MAX).until(() -> committed(consumer) == 4);
         }
         assertThat(committedBefore).containsExactly(0L);

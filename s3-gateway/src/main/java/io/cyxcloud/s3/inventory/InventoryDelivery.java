@@ -2,7 +2,7 @@ package io.cyxcloud.s3.inventory;
 
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.codec.RecordDecoder;
-import io.cyxcloud.events.log.GroupConsumer;
+import io.cyxcloud.events.log.ConsumerLoop;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.topic.Topics;
@@ -11,18 +11,16 @@ import io.cyxcloud.s3.inventory.core.InventorySchedule;
 import io.cyxcloud.s3.inventory.core.InventorySchedule.DueReport;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 
-import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -36,17 +34,14 @@ import java.util.concurrent.Future;
 public final class InventoryDelivery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(InventoryDelivery.class);
     private static final String GROUP = "cyx-inventories";
-    private static final Duration POLL_MAX = Duration.ofMillis(500);
-    private static final Duration STOP_MAX = Duration.ofSeconds(10);
 
     private record RunningReport(DueReport due, Future<Boolean> finished) {}
 
-    private final KafkaAccess kafka;
     private final InventoryWriter writer;
     private final RecordDecoder<BucketEvent> decoder = RecordDecoder.lenient(Topics.BUCKET_EVENTS);
     private final RestartBackoff backoff = new RestartBackoff("inventory delivery");
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
-    private final Thread thread;
+    private final ConsumerLoop loop;
     private volatile boolean closing;
 
     // confined to the polling thread
@@ -55,9 +50,14 @@ public final class InventoryDelivery implements AutoCloseable {
 
     /** Starts the polling thread. */
     public InventoryDelivery(KafkaAccess kafka, InventoryWriter writer) {
-        this.kafka = kafka;
+
         this.writer = writer;
-        this.thread = Thread.ofPlatform().daemon().name("inventories").start(this::run);
+        this.loop =
+                new ConsumerLoop(
+                        "inventories",
+                        List.of(Topics.BUCKET_EVENTS),
+                        () -> kafka.groupConsumer(GROUP, Map.of()),
+                        Scheduler::new);
     }
 
     @Override
@@ -65,40 +65,32 @@ public final class InventoryDelivery implements AutoCloseable {
         closing = true;
         backoff.close();
         executor.shutdownNow();
-        try {
-            if (!thread.join(STOP_MAX)) {
-                LOG.warn("inventory delivery did not stop within the shutdown timeout");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        loop.close();
     }
 
-    private void run() {
-        while (!closing) {
-            schedule = new InventorySchedule();
-            try (KafkaConsumer<byte[], byte[]> consumer = GroupConsumer.open(kafka, GROUP)) {
-                consumer.subscribe(List.of(Topics.BUCKET_EVENTS.name()), new RebalanceListener());
-                follow(consumer);
-            } catch (RuntimeException e) {
-                if (!closing) {
-                    backoff.backoff(e);
-                }
-            }
-        }
-    }
+    private final class Scheduler implements ConsumerLoop.Handler {
+        private final Consumer<?, ?> consumer;
 
-    private void follow(KafkaConsumer<byte[], byte[]> consumer) {
-        while (!closing) {
-            consumer.poll(POLL_MAX)
-                    .forEach(record -> decoder.read(record).ifPresent(schedule::apply));
+        Scheduler(Consumer<?, ?> consumer) {
+            this.consumer = consumer;
+        }
+
+        @Override
+        public void onRecords(ConsumerRecords<byte[], byte[]> records) {
+            records.forEach(record -> decoder.read(record).ifPresent(schedule::apply));
             if (isCaughtUp(consumer)) {
                 startNextReport();
             }
         }
+
+        /** Drops the schedule. The next owner rebuilds it from the topic. */
+        @Override
+        public void onRevoked() {
+            schedule = new InventorySchedule();
+        }
     }
 
-    private static boolean isCaughtUp(KafkaConsumer<byte[], byte[]> consumer) {
+    private static boolean isCaughtUp(Consumer<?, ?> consumer) {
         return !consumer.assignment().isEmpty()
                 && consumer.assignment().stream()
                         .allMatch(partition -> consumer.currentLag(partition).orElse(1) == 0);
@@ -140,16 +132,5 @@ public final class InventoryDelivery implements AutoCloseable {
             }
             return false;
         }
-    }
-
-    /** Drops the schedule on revocation. The next owner rebuilds it from the topic. */
-    private final class RebalanceListener implements ConsumerRebalanceListener {
-        @Override
-        public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-            schedule = new InventorySchedule();
-        }
-
-        @Override
-        public void onPartitionsAssigned(Collection<TopicPartition> partitions) {}
     }
 }

@@ -2,18 +2,15 @@ package io.cyxcloud.s3.logging;
 
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.codec.RecordDecoder;
-import io.cyxcloud.events.log.GroupConsumer;
+import io.cyxcloud.events.log.ConsumerLoop;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.s3.logging.core.BucketLog;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 
-import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +20,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.LocalDate;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,21 +38,17 @@ public final class LogDelivery implements AutoCloseable {
     private static final String GROUP = "cyx-bucket-logs";
     private static final int LINES_BYTES_MAX = 16 << 20;
     private static final int BUCKETS_MAX = 10_000;
-    private static final Duration POLL_MAX = Duration.ofMillis(500);
-    private static final Duration STOP_MAX = Duration.ofSeconds(10);
 
     /**
      * Identifies one log object. {@code day} is set if the bucket's logs are partitioned by day.
      */
     private record BatchKey(BucketLog log, @Nullable LocalDate day) {}
 
-    private final KafkaAccess kafka;
     private final AccessLogObjectWriter objects;
     private final Duration flushInterval;
     private final RecordDecoder<AccessRecord> decoder = RecordDecoder.lenient(Topics.ACCESS_LOG);
-    private final RestartBackoff backoff = new RestartBackoff("bucket log delivery");
-    private final Thread thread;
-    private volatile boolean closing;
+
+    private final ConsumerLoop loop;
 
     // Accessed only by the delivery thread.
     private final Map<String, Optional<BucketLog>> buckets = new HashMap<>();
@@ -65,55 +57,49 @@ public final class LogDelivery implements AutoCloseable {
 
     /** Starts the delivery thread. */
     public LogDelivery(KafkaAccess kafka, AccessLogObjectWriter objects, Duration flushInterval) {
-        this.kafka = kafka;
+
         this.objects = objects;
         this.flushInterval = flushInterval;
-        this.thread = Thread.ofPlatform().daemon().name("bucket-logs").start(this::run);
+        this.loop =
+                new ConsumerLoop(
+                        "bucket-logs",
+                        List.of(Topics.ACCESS_LOG),
+                        () -> kafka.groupConsumer(GROUP, Map.of()),
+                        Batcher::new);
     }
 
     @Override
     public void close() {
-        closing = true;
-        backoff.close();
-        try {
-            if (!thread.join(STOP_MAX)) {
-                LOG.warn("bucket log delivery did not stop within the shutdown timeout");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        loop.close();
     }
 
-    private void run() {
-        while (!closing) {
-            discardBuffered();
-            try (KafkaConsumer<byte[], byte[]> consumer = GroupConsumer.open(kafka, GROUP)) {
-                consumer.subscribe(List.of(Topics.ACCESS_LOG.name()), new DiscardOnRevoke());
-                consume(consumer);
-            } catch (IOException | RuntimeException e) {
-                if (!closing) {
-                    backoff.backoff(e);
-                }
-            }
-        }
-    }
+    private final class Batcher implements ConsumerLoop.Handler {
+        private final Consumer<?, ?> consumer;
+        private long flushedNs = System.nanoTime();
 
-    private void consume(KafkaConsumer<byte[], byte[]> consumer) throws IOException {
-        long sinceNs = System.nanoTime();
-        while (!closing) {
-            ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_MAX);
-            buckets
-                    .clear(); // a logging change acknowledged before a request must apply to that
-                              // request's record
+        Batcher(Consumer<?, ?> consumer) {
+            this.consumer = consumer;
+        }
+
+        @Override
+        public void onRecords(ConsumerRecords<byte[], byte[]> records) throws IOException {
+            // A logging change acknowledged before a request must apply to that request's record.
+            buckets.clear();
             for (ConsumerRecord<byte[], byte[]> record : records) {
-                decoder.read(record).ifPresent(this::add);
+                decoder.read(record).ifPresent(LogDelivery.this::add);
             }
-            if (System.nanoTime() - sinceNs > flushInterval.toNanos()
+            if (System.nanoTime() - flushedNs > flushInterval.toNanos()
                     || linesBytes > LINES_BYTES_MAX) {
                 flush();
                 consumer.commitSync();
-                sinceNs = System.nanoTime();
+                flushedNs = System.nanoTime();
             }
+        }
+
+        /** Discards unwritten lines, because the next owner reads them again. */
+        @Override
+        public void onRevoked() {
+            discardBuffered();
         }
     }
 
@@ -155,19 +141,5 @@ public final class LogDelivery implements AutoCloseable {
         buckets.clear();
         lines.clear();
         linesBytes = 0;
-    }
-
-    /**
-     * Discards unwritten lines when partitions are revoked, because the next owner reads them
-     * again.
-     */
-    private final class DiscardOnRevoke implements ConsumerRebalanceListener {
-        @Override
-        public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-            discardBuffered();
-        }
-
-        @Override
-        public void onPartitionsAssigned(Collection<TopicPartition> partitions) {}
     }
 }

@@ -3,7 +3,7 @@ package io.cyxcloud.cli.log;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.log.RecordLookup;
+import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.quarantine.QuarantineEvent.QuarantineAcknowledged;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.error.OperatorException;
@@ -199,8 +199,9 @@ public final class QuarantineCommand {
 
     private static Optional<ConsumerRecord<byte[], byte[]>> read(
             KafkaAccess kafka, TopicPartition partition, long offset) {
-        try (RecordLookup lookup = new RecordLookup(kafka)) {
-            return lookup.first(partition, offset, offset + 1);
+        try (RecordCursor cursor = RecordCursor.committed(kafka)) {
+            var _ = cursor.open(partition);
+            return Optional.ofNullable(cursor.at(offset));
         } catch (OffsetOutOfRangeException e) {
             return Optional.empty();
         }

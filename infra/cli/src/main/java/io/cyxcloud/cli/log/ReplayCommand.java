@@ -10,6 +10,7 @@ import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
 
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
@@ -32,7 +33,7 @@ import java.util.concurrent.Callable;
         description = "Replay the event log into new stores and print their digests.",
         footer =
                 "Exit code: 0 on success, 1 on failure or if the digests differ from those in"
-                    + " --to.")
+                        + " --to.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ReplayCommand implements Callable<Integer> {
     @Option(
@@ -47,7 +48,7 @@ public final class ReplayCommand implements Callable<Integer> {
             paramLabel = "T",
             description =
                     "Where to stop: a time (ISO-8601 or Unix milliseconds), or a file written by"
-                        + " 'cyxcloud state digest --json'. Default: the end of the log.")
+                            + " 'cyxcloud state digest --json'. Default: the end of the log.")
     private @Nullable String to;
 
     @Option(names = "--json", description = "Print each partition's digest as JSON.")
@@ -93,7 +94,7 @@ public final class ReplayCommand implements Callable<Integer> {
             throws InterruptedException {
         try {
             return replay.run(end);
-        } catch (IOException | IllegalStateException e) {
+        } catch (IOException | IllegalStateException | TimeoutException e) {
             throw new OperatorException("the replay failed: " + e.getMessage(), e);
         }
     }

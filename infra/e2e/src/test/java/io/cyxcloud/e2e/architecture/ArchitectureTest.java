@@ -1,5 +1,6 @@
 package io.cyxcloud.e2e.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
@@ -8,6 +9,7 @@ import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.Wi
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -130,6 +132,43 @@ class ArchitectureTest {
                                 "placement.store",
                                 "repair.streams",
                                 "perf.disk")));
+    }
+
+    /** {@code FoldClients} only intercepts the polls of Kafka Streams. */
+    @Test
+    void onlySharedClassesPollKafka() {
+        noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.(ConsumerLoop|LogReader|FoldClients)(\\$.*)?")
+                .should()
+                .accessTargetWhere(
+                        JavaAccess.Predicates.target(nameMatching("poll"))
+                                .and(
+                                        JavaAccess.Predicates.targetOwner(
+                                                resideInAPackage("org.apache.kafka.."))))
+                .check(CLASSES);
+    }
+
+    @Test
+    void kafkaProtocolInternalsStayBehindEndOffsetSource() {
+        String endOffsets = "io.cyxcloud.placement.endoffsets";
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(endOffsets)
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(
+                        "org\\.apache\\.kafka\\.common\\.(memory|message|network|protocol|requests)\\..*")
+                .check(CLASSES);
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(endOffsets)
+                .and()
+                .doNotHaveSimpleName("PlacementService")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(endOffsets)
+                .check(CLASSES);
     }
 
     /** Code that must survive a power cut writes through {@code DurableFiles}. */

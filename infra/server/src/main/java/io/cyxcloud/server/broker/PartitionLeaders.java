@@ -38,7 +38,10 @@ public final class PartitionLeaders {
      */
     public static Map<TopicPartition, Long> awaitEndOffsets(Admin admin, Collection<String> topics)
             throws InterruptedException {
-        return awaitEndOffsets(admin, topics, new StartupWatch(STALL_MAX, LOG::info));
+        return awaitEndOffsets(
+                admin,
+                topics,
+                new StartupWatch(STALL_MAX, "check that all brokers are running", LOG::info));
     }
 
     /** Returns the end offsets, waiting for as long as {@code startup} sees progress. */

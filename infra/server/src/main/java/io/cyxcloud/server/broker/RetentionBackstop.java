@@ -1,7 +1,7 @@
 package io.cyxcloud.server.broker;
 
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.log.RecordLookup;
+import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 
@@ -9,8 +9,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,25 +74,23 @@ public final class RetentionBackstop implements AutoCloseable {
     public static void run(KafkaAccess kafka, long nowMs) throws InterruptedException {
         long sinceMs = nowMs - TopicDefinition.SHORT_RETENTION.toMillis();
         try (Admin admin = Admin.create(kafka.with(Map.of()));
-                RecordLookup lookup = new RecordLookup(kafka)) {
-            if (!clocksAgree(lookup, nowMs)) {
+                RecordCursor cursor = RecordCursor.committed(kafka)) {
+            if (!clocksAgree(cursor, nowMs)) {
                 return;
             }
             Map<TopicPartition, RecordsToDelete> expired = new HashMap<>();
             for (TopicPartition partition : partitions(admin)) {
                 long begin = offset(admin, partition, OffsetSpec.earliest()).offset();
-                if (isOverdue(lookup, partition, begin, nowMs)) {
+                var _ = cursor.open(partition);
+                if (isOverdue(cursor.from(begin), nowMs)) {
                     ListOffsetsResultInfo first =
                             offset(admin, partition, OffsetSpec.forTimestamp(sinceMs));
                     long kept =
                             first.offset() >= 0
-                                            && first.timestamp() <= nowMs + RecordLookup.FUTURE_MS
+                                            && first.timestamp() <= nowMs + RecordCursor.FUTURE_MS
                                     ? first.offset()
-                                    : lookup.firstSince(
-                                            partition,
-                                            Math.max(begin, first.offset()),
-                                            sinceMs,
-                                            nowMs);
+                                    : cursor.firstSince(
+                                            Math.max(begin, first.offset()), sinceMs, nowMs);
                     LOG.info(
                             "deleting the expired records of {} before offset {}", partition, kept);
                     expired.put(partition, RecordsToDelete.beforeOffset(kept));
@@ -101,14 +101,11 @@ public final class RetentionBackstop implements AutoCloseable {
     }
 
     /** Returns whether the first record is from the future, or Kafka should have deleted it. */
-    private static boolean isOverdue(
-            RecordLookup lookup, TopicPartition partition, long begin, long nowMs) {
+    private static boolean isOverdue(@Nullable ConsumerRecord<byte[], byte[]> first, long nowMs) {
         long oldestMs = nowMs - TopicDefinition.SHORT_RETENTION.plus(SEGMENT_AGE_MAX).toMillis();
-        return lookup.first(partition, begin, lookup.end(partition))
-                .filter(first ->
-                        first.timestamp() < oldestMs
-                                || first.timestamp() > nowMs + RecordLookup.FUTURE_MS)
-                .isPresent();
+        return first != null
+                && (first.timestamp() < oldestMs
+                        || first.timestamp() > nowMs + RecordCursor.FUTURE_MS);
     }
 
     private static ListOffsetsResultInfo offset(
@@ -117,14 +114,11 @@ public final class RetentionBackstop implements AutoCloseable {
                 admin.listOffsets(Map.of(partition, spec)).partitionResult(partition));
     }
 
-    private static boolean clocksAgree(RecordLookup lookup, long nowMs) {
+    private static boolean clocksAgree(RecordCursor cursor, long nowMs) {
         TopicPartition heartbeats = new TopicPartition(Topics.HEARTBEATS.name(), 0);
-        long end = lookup.end(heartbeats);
-        return end > 0
-                && lookup.first(heartbeats, end - 1, end)
-                        .filter(last ->
-                                Math.abs(last.timestamp() - nowMs) <= RecordLookup.FUTURE_MS)
-                        .isPresent();
+        long end = cursor.open(heartbeats);
+        ConsumerRecord<byte[], byte[]> last = end > 0 ? cursor.at(end - 1) : null;
+        return last != null && Math.abs(last.timestamp() - nowMs) <= RecordCursor.FUTURE_MS;
     }
 
     /** Returns the partitions of the topics that are kept for days, unless that was changed. */

@@ -3,6 +3,7 @@ package io.cyxcloud.server.logcopy;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.log.LoggedHeader;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topics;
@@ -13,9 +14,8 @@ import io.cyxcloud.server.logcopy.core.ExportManifest;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -43,10 +44,6 @@ public final class LogExport implements AutoCloseable {
     private static final int STEP_BYTES_MAX = 24 << 20;
 
     private static final int FETCH_BYTES_MAX = 4 << 20;
-    private static final Duration POLL_MAX = Duration.ofMillis(500);
-
-    /** If expected records do not arrive for this long, a partition is considered unavailable. */
-    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
     /**
      * The topics that grow on an idle cluster, through idle ticks and the watermarks that follow.
@@ -58,7 +55,7 @@ public final class LogExport implements AutoCloseable {
 
     private final Admin admin;
     private final CausalEndOffsets endOffsets;
-    private final KafkaConsumer<byte[], byte[]> consumer;
+    private final LogReader reader;
     private final Archive archive;
     private final int stepBytesMax;
     private final ManifestChain chain;
@@ -92,7 +89,7 @@ public final class LogExport implements AutoCloseable {
         this.onStep = onStep;
         this.admin = Admin.create(kafka.with(Map.of("client.id", "cyxcloud-export")));
         this.endOffsets = new CausalEndOffsets(admin);
-        this.consumer = consumer(kafka);
+        this.reader = reader(kafka);
         try {
             this.identity = new LogIdentity(kafka, admin);
             this.cluster = identity.current();
@@ -110,7 +107,7 @@ public final class LogExport implements AutoCloseable {
         if (!exported.equals(current)) {
             throw new OperatorException(
                     ("%s has the log of the Kafka cluster %s, but this is %s: export an imported or"
-                         + " reconciled log to a new location")
+                                    + " reconciled log to a new location")
                             .formatted(archive, exported, current));
         }
     }
@@ -152,10 +149,9 @@ public final class LogExport implements AutoCloseable {
             throws IOException, InterruptedException {
         requireSameLog(cluster, identity.current());
         requireContiguous(ends);
-        consumer.assign(ends.keySet());
-        consumer.resume(ends.keySet());
-        ends.keySet()
-                .forEach(partition -> consumer.seek(partition, next.getOrDefault(partition, 0L)));
+        Map<TopicPartition, Long> starts = new HashMap<>(next);
+        starts.keySet().retainAll(ends.keySet());
+        reader.seek(starts);
         Optional<ExportManifest> manifest = step(ends, nowMs);
         while (manifest.isPresent() && !manifest.get().whole()) {
             manifest = step(ends, nowMs);
@@ -184,30 +180,29 @@ public final class LogExport implements AutoCloseable {
 
     private Optional<ExportManifest> step(Map<TopicPartition, Long> ends, long nowMs)
             throws IOException {
-        int count = 0;
+        LongSummaryStatistics sizes = new LongSummaryStatistics();
+        boolean consistent;
         byte[] file;
         try (ContainerFile<LoggedRecord> records = new ContainerFile<>(CODEC)) {
-            long bytes = 0;
-            long lastProgressNs = System.nanoTime();
-            while (pauseAtEnd(ends) && bytes < stepBytesMax) {
-                int before = count;
-                ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL_MAX);
-                for (ConsumerRecord<byte[], byte[]> record : polled) {
-                    if (record.offset() < endOf(ends, record)) {
-                        LoggedRecord logged = logged(record);
-                        records.add(logged);
-                        bytes += logged.size();
-                        count++;
-                    }
-                }
-                lastProgressNs = count > before ? System.nanoTime() : lastProgressNs;
-                requireProgress(lastProgressNs);
-            }
+            consistent =
+                    reader.readTo(
+                            ends,
+                            _ -> sizes.getSum() < stepBytesMax,
+                            record -> {
+                                LoggedRecord logged = logged(record);
+                                records.add(logged);
+                                sizes.accept(logged.size());
+                            });
             file = records.finish();
+        } catch (TimeoutException e) {
+            throw new OperatorException(
+                    "the export stalled before the end of the log; check that all partitions are"
+                            + " online",
+                    e);
         }
-        boolean consistent = !pauseAtEnd(ends);
-        ends.forEach((partition, end) ->
-                next.put(partition, Math.min(end, consumer.position(partition))));
+        int count = Math.toIntExact(sizes.getCount());
+        ends.forEach(
+                (partition, end) -> next.put(partition, Math.min(end, reader.position(partition))));
         if (count == 0 && (last == null || last.manifest().whole())) {
             return Optional.empty();
         }
@@ -241,30 +236,6 @@ public final class LogExport implements AutoCloseable {
         return manifest;
     }
 
-    private static long endOf(
-            Map<TopicPartition, Long> ends, ConsumerRecord<byte[], byte[]> record) {
-        return ends.getOrDefault(new TopicPartition(record.topic(), record.partition()), 0L);
-    }
-
-    /** Pauses the partitions that reached their end, and returns whether any have more to read. */
-    private boolean pauseAtEnd(Map<TopicPartition, Long> ends) {
-        List<TopicPartition> done =
-                ends.entrySet().stream()
-                        .filter(end -> consumer.position(end.getKey()) >= end.getValue())
-                        .map(Map.Entry::getKey)
-                        .toList();
-        consumer.pause(done);
-        return done.size() < ends.size();
-    }
-
-    private static void requireProgress(long lastProgressNs) {
-        if (System.nanoTime() - lastProgressNs > STALL_TIMEOUT.toNanos()) {
-            throw new OperatorException(
-                    "the export stalled before the end of the log; check that all partitions are"
-                        + " online");
-        }
-    }
-
     private Map<String, List<Long>> byTopic() {
         Map<String, List<Long>> ends = new TreeMap<>();
         next.keySet().stream()
@@ -294,12 +265,13 @@ public final class LogExport implements AutoCloseable {
 
     @Override
     public void close() {
-        KafkaAccess.closeQuickly(consumer);
+        reader.close();
         admin.close(Duration.ofSeconds(1));
     }
 
-    private static KafkaConsumer<byte[], byte[]> consumer(KafkaAccess kafka) {
-        return kafka.reader(
+    private static LogReader reader(KafkaAccess kafka) {
+        return new LogReader(
+                kafka,
                 Map.of(
                         "auto.offset.reset",
                         "none",

@@ -35,6 +35,7 @@ public final class StartupWatch {
     }
 
     private final Duration stallTimeout;
+    private final String hint;
     private final Consumer<String> report;
     private final LongSupplier clockNs;
 
@@ -45,11 +46,22 @@ public final class StartupWatch {
      * @param report receives one line for the operator every few seconds
      */
     public StartupWatch(Duration stallTimeout, Consumer<String> report) {
-        this(stallTimeout, report, System::nanoTime);
+        this(stallTimeout, "kafka.waitMax", report);
     }
 
-    StartupWatch(Duration stallTimeout, Consumer<String> report, LongSupplier clockNs) {
+    /**
+     * Creates a watch whose timeout is not {@code kafka.waitMax}.
+     *
+     * @param hint follows the error message in parentheses, and says what to do
+     */
+    public StartupWatch(Duration stallTimeout, String hint, Consumer<String> report) {
+        this(stallTimeout, hint, report, System::nanoTime);
+    }
+
+    StartupWatch(
+            Duration stallTimeout, String hint, Consumer<String> report, LongSupplier clockNs) {
         this.stallTimeout = stallTimeout;
+        this.hint = hint;
         this.report = report;
         this.clockNs = clockNs;
     }
@@ -70,8 +82,8 @@ public final class StartupWatch {
                 progressNs = nowNs;
             } else if (nowNs - progressNs > stallTimeout.toNanos()) {
                 throw new OperatorException(
-                        "%s; no progress for %d s (kafka.waitMax)"
-                                .formatted(state.get(), stallTimeout.toSeconds()));
+                        "%s; no progress for %d s (%s)"
+                                .formatted(state.get(), stallTimeout.toSeconds(), hint));
             }
             if (seen.size() > REMEMBERED_STATES_MAX) {
                 seen.removeFirst();

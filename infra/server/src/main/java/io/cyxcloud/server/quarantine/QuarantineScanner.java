@@ -2,10 +2,9 @@ package io.cyxcloud.server.quarantine;
 
 import io.cyxcloud.events.codec.Decoded;
 import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.log.ConsumerLoop;
 import io.cyxcloud.events.log.EventLog;
-import io.cyxcloud.events.log.GroupConsumer;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.quarantine.QuarantineEvent;
 import io.cyxcloud.events.quarantine.QuarantineEvent.NewerRecordFound;
 import io.cyxcloud.events.quarantine.QuarantineEvent.NewerRecordPassed;
@@ -14,18 +13,15 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.quarantine.core.Quarantine;
 
-import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,17 +50,13 @@ public final class QuarantineScanner implements AutoCloseable {
     private static final int FETCH_BYTES_MIN = 1 << 20;
     private static final int FETCH_BYTES_MAX = 4 << 20;
     private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(30);
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     /** A reason may quote the foreign record, which can be large. */
     private static final int REASON_CHARS_MAX = 200;
 
     private final KafkaAccess kafka;
     private final EventLog log;
-    private final RestartBackoff backoff = new RestartBackoff("the quarantine scanner");
-    private final Thread thread;
-    private volatile boolean closed;
-    private volatile @Nullable KafkaConsumer<byte[], byte[]> current;
+    private final ConsumerLoop loop;
 
     /**
      * Starts scanning.
@@ -74,36 +66,22 @@ public final class QuarantineScanner implements AutoCloseable {
     public QuarantineScanner(KafkaAccess kafka, EventLog log) {
         this.kafka = kafka;
         this.log = log;
-        this.thread = Thread.ofPlatform().daemon().name("quarantine-scanner").start(this::run);
+        Map<String, ?> properties =
+                Map.of(
+                        "fetch.min.bytes", FETCH_BYTES_MIN,
+                        "fetch.max.bytes", FETCH_BYTES_MAX,
+                        "fetch.max.wait.ms", (int) FETCH_WAIT.toMillis());
+        this.loop =
+                new ConsumerLoop(
+                        "quarantine-scanner",
+                        Topics.ALL,
+                        () -> kafka.groupConsumer(GROUP, properties),
+                        Scan::new);
     }
 
     @Override
     public void close() {
-        closed = true;
-        backoff.close();
-        KafkaConsumer<byte[], byte[]> consumer = current;
-        if (consumer != null) {
-            consumer.wakeup();
-        }
-        try {
-            if (!thread.join(CLOSE_TIMEOUT)) {
-                thread.interrupt();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void run() {
-        while (!closed) {
-            try (Scan scan = new Scan()) {
-                scan.run();
-            } catch (RuntimeException e) {
-                if (!closed) {
-                    backoff.backoff(e);
-                }
-            }
-        }
+        loop.close();
     }
 
     private static String printable(String reason) {
@@ -114,44 +92,41 @@ public final class QuarantineScanner implements AutoCloseable {
     }
 
     /** One consumer's lifetime. After a fault, a new scan resumes at the committed offsets. */
-    private final class Scan implements ConsumerRebalanceListener, AutoCloseable {
+    private final class Scan implements ConsumerLoop.Handler {
         private final Map<String, RecordDecoder<?>> decoders = new HashMap<>();
 
         /** The offset of the newer record that was reported for a partition. */
         private final Map<TopicPartition, Long> blocked = new HashMap<>();
 
-        private final KafkaConsumer<byte[], byte[]> consumer =
-                GroupConsumer.open(
-                        kafka,
-                        GROUP,
-                        Map.of(
-                                "fetch.min.bytes", FETCH_BYTES_MIN,
-                                "fetch.max.bytes", FETCH_BYTES_MAX,
-                                "fetch.max.wait.ms", (int) FETCH_WAIT.toMillis()));
-
+        private final Consumer<byte[], byte[]> consumer;
         private boolean reassigned;
+        private long committedNs = System.nanoTime();
 
-        void run() {
-            current = consumer;
+        Scan(Consumer<byte[], byte[]> consumer) {
+            this.consumer = consumer;
             for (Topic<?> topic : Topics.ALL) {
                 decoders.put(
                         topic.name(), RecordDecoder.strict(topic, () -> log.partitionCount(topic)));
             }
-            consumer.subscribe(decoders.keySet(), this);
-            long committedNs = System.nanoTime();
-            while (!closed) {
-                ConsumerRecords<byte[], byte[]> records = consumer.poll(FETCH_WAIT);
-                if (reassigned) {
-                    reassigned = false;
-                    loadBlocked();
-                }
-                List<QuarantineEvent> events = new ArrayList<>();
-                records.partitions().forEach(p -> scan(p, records.records(p), events));
-                report(events);
-                if (System.nanoTime() - committedNs > COMMIT_INTERVAL.toNanos()) {
-                    consumer.commitAsync();
-                    committedNs = System.nanoTime();
-                }
+        }
+
+        @Override
+        public Duration pollTimeout() {
+            return FETCH_WAIT;
+        }
+
+        @Override
+        public void onRecords(ConsumerRecords<byte[], byte[]> records) {
+            if (reassigned) {
+                reassigned = false;
+                loadBlocked();
+            }
+            List<QuarantineEvent> events = new ArrayList<>();
+            records.partitions().forEach(p -> scan(p, records.records(p), events));
+            report(events);
+            if (System.nanoTime() - committedNs > COMMIT_INTERVAL.toNanos()) {
+                consumer.commitAsync();
+                committedNs = System.nanoTime();
             }
         }
 
@@ -229,16 +204,8 @@ public final class QuarantineScanner implements AutoCloseable {
         }
 
         @Override
-        public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+        public void onAssigned() {
             reassigned = true;
-        }
-
-        @Override
-        public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
-
-        @Override
-        public void close() {
-            GroupConsumer.leave(consumer);
         }
     }
 }

@@ -10,6 +10,7 @@ import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
@@ -21,8 +22,6 @@ import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +29,7 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -110,7 +110,7 @@ public final class InterruptedWrites {
         } catch (RuntimeException e) {
             LOG.info(
                     "the check for interrupted writes failed; the chunk fold will find missing"
-                        + " shards later: {}",
+                            + " shards later: {}",
                     e.toString());
         }
     }
@@ -183,32 +183,24 @@ public final class InterruptedWrites {
     private static List<ChunkPlaced> newestPlacements(KafkaAccess kafka) {
         AvroCodec<PlacementEvent> codec = AvroCodec.forEvents(PlacementEvent.class);
         List<ChunkPlaced> newest = new ArrayList<>();
-        KafkaConsumer<byte[], byte[]> consumer =
-                kafka.reader(Map.of("auto.offset.reset", "earliest"));
-        try {
-            List<TopicPartition> partitions =
-                    consumer.partitionsFor(Topics.PLACEMENTS.name()).stream()
-                            .map(one -> new TopicPartition(one.topic(), one.partition()))
-                            .toList();
-            consumer.assign(partitions);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-            ends.forEach((partition, end) ->
-                    consumer.seek(partition, Math.max(0, end - PLACEMENTS_MAX)));
-            while (ends.entrySet().stream()
-                    .anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
-                for (ConsumerRecord<byte[], byte[]> record : consumer.poll(RETRY_INTERVAL)) {
-                    try {
-                        if (record.value() != null
-                                && codec.decode(record.value()) instanceof ChunkPlaced placed) {
-                            newest.add(placed);
+        try (LogReader reader = new LogReader(kafka, Map.of("auto.offset.reset", "earliest"))) {
+            reader.assign(reader.partitions(Topics.PLACEMENTS.name()));
+            Map<TopicPartition, Long> ends = reader.endOffsets(reader.assignment());
+            Map<TopicPartition, Long> starts = new HashMap<>(ends);
+            starts.replaceAll((_, end) -> Math.max(0, end - PLACEMENTS_MAX));
+            reader.seek(starts);
+            reader.readTo(
+                    ends,
+                    record -> {
+                        try {
+                            if (record.value() != null
+                                    && codec.decode(record.value()) instanceof ChunkPlaced placed) {
+                                newest.add(placed);
+                            }
+                        } catch (UnreadableRecordException e) {
+                            LOG.debug("skipped a placement that the chunk fold will report", e);
                         }
-                    } catch (UnreadableRecordException e) {
-                        LOG.debug("skipped a placement that the chunk fold will report", e);
-                    }
-                }
-            }
-        } finally {
-            KafkaAccess.closeQuickly(consumer);
+                    });
         }
         return newest.reversed();
     }

@@ -20,6 +20,7 @@ class StartupWatchTest {
     private final StartupWatch watch =
             new StartupWatch(
                     Duration.ofMinutes(2),
+                    "kafka.waitMax",
                     reports::add,
                     () -> Duration.ofMinutes(minutes.get()).toNanos());
 

@@ -23,6 +23,7 @@ import io.cyxcloud.server.broker.PartitionLeaders;
 import io.cyxcloud.server.broker.TopicDefinition;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.process.StartupWatch;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -51,14 +53,17 @@ import java.util.function.Function;
  * and no shard, so it can be repeated after an interruption at any step. Blocking; for one thread.
  */
 public final class LogReconciliation implements AutoCloseable {
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
 
     /** A wait fails after this long without progress. */
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
 
+    private static final String STALL_HINT =
+            "check that the metadata instances are running and read their logs; 'cyxcloud status'"
+                + " shows whether this command must run again";
+
     private final KafkaAccess kafka;
     private final Consumer<String> progress;
+    private final StartupWatch watch;
     private final Admin admin;
 
     /**
@@ -69,6 +74,7 @@ public final class LogReconciliation implements AutoCloseable {
     public LogReconciliation(CyxConfig.Kafka config, Consumer<String> progress) {
         this.kafka = BrokerLink.access(config);
         this.progress = progress;
+        this.watch = new StartupWatch(STALL_TIMEOUT, STALL_HINT, progress);
         this.admin = Admin.create(kafka.with(Map.of("client.id", "cyxcloud-reconcile")));
     }
 
@@ -147,8 +153,8 @@ public final class LogReconciliation implements AutoCloseable {
 
     private void replaceDerivedTopics() throws InterruptedException {
         Set<String> existing = AdminFutures.get(admin.listTopics().names());
-        List<String> derived =
-                DerivedTopics.names(APPLICATION_ID).stream().filter(existing::contains).toList();
+        List<String> names = DerivedTopics.names(APPLICATION_ID);
+        List<String> derived = names.stream().filter(existing::contains).toList();
         AdminFutures.get(admin.deleteTopics(derived).all());
         await(
                 "topics are not deleted yet",
@@ -163,7 +169,7 @@ public final class LogReconciliation implements AutoCloseable {
         }
         List<NewTopic> empty = new ArrayList<>();
         for (Topic<?> topic : Topics.ALL) {
-            if (DerivedTopics.names(APPLICATION_ID).contains(topic.name())) {
+            if (names.contains(topic.name())) {
                 empty.add(newTopicMatchingSource(topic));
             }
         }
@@ -250,26 +256,11 @@ public final class LogReconciliation implements AutoCloseable {
     }
 
     private void await(String description, Remaining remaining) throws InterruptedException {
-        long lowest = Long.MAX_VALUE;
-        long progressNs = System.nanoTime();
-        long reportNs = progressNs;
-        for (long count = remaining.count(); count > 0; count = remaining.count()) {
-            long nowNs = System.nanoTime();
-            if (count < lowest) {
-                lowest = count;
-                progressNs = nowNs;
-            } else if (nowNs - progressNs > STALL_TIMEOUT.toNanos()) {
-                throw new OperatorException(
-                        ("%,d %s, with no progress for %d s. Check that the metadata instances"
-                                        + " are running and read their logs; 'cyxcloud status'"
-                                        + " shows whether this command must run again")
-                                .formatted(count, description, STALL_TIMEOUT.toSeconds()));
-            }
-            if (nowNs - reportNs >= 0) {
-                reportNs = nowNs + REPORT_INTERVAL.toNanos();
-                progress.accept("%,d %s".formatted(count, description));
-            }
-            Thread.sleep(POLL_INTERVAL);
-        }
+        watch.await(() -> {
+            long count = remaining.count();
+            return count == 0
+                    ? Optional.empty()
+                    : Optional.of("%,d %s".formatted(count, description));
+        });
     }
 }

@@ -1,13 +1,13 @@
 package io.cyxcloud.placement.projection;
 
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.placement.projection.ProjectionPositions.Position;
 import io.cyxcloud.placement.projection.core.ProjectedTopics;
 import io.cyxcloud.placement.projection.core.ProjectedTopics.ProjectedTopic;
 
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -40,16 +40,13 @@ public record ProjectionLag(Topic<?> topic, long behind) {
         } catch (SQLException e) {
             throw new ProjectionException(config + ": " + e.getMessage(), e);
         }
-        try (KafkaConsumer<byte[], byte[]> consumer = consumer(kafka)) {
+        try (LogReader reader = reader(kafka)) {
             List<ProjectionLag> all = new ArrayList<>();
             for (ProjectedTopic<?> source : ProjectedTopics.ALL) {
-                List<TopicPartition> partitions =
-                        consumer.partitionsFor(source.topic().name()).stream()
-                                .map(p -> new TopicPartition(p.topic(), p.partition()))
-                                .toList();
+                List<TopicPartition> partitions = reader.partitions(source.topic().name());
                 long behind = 0;
                 for (Map.Entry<TopicPartition, Long> end :
-                        consumer.endOffsets(partitions).entrySet()) {
+                        reader.endOffsets(partitions).entrySet()) {
                     Position position = positions.get(end.getKey());
                     behind += end.getValue() - (position == null ? 0 : position.nextOffset());
                 }
@@ -61,8 +58,9 @@ public record ProjectionLag(Topic<?> topic, long behind) {
         }
     }
 
-    private static KafkaConsumer<byte[], byte[]> consumer(KafkaAccess kafka) {
-        return kafka.reader(
+    private static LogReader reader(KafkaAccess kafka) {
+        return new LogReader(
+                kafka,
                 Map.of(
                         "default.api.timeout.ms",
                         REQUEST_TIMEOUT_MS,

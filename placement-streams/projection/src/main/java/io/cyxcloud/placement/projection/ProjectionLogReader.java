@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.projection;
 
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topic.TopicRetention;
 import io.cyxcloud.placement.projection.ProjectionPositions.OffsetAdvance;
@@ -12,7 +13,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,10 +42,8 @@ final class ProjectionLogReader implements AutoCloseable {
     /** The maximum size of a fetch response. */
     private static final int FETCH_BYTES_MAX = 16 << 20;
 
-    private static final Duration POLL_MAX = Duration.ofMillis(500);
-
     private final KafkaAccess kafka;
-    private final KafkaConsumer<byte[], byte[]> consumer;
+    private final LogReader reader;
     private final ProjectionBatch.RecordFolder recordFolder;
     private final Map<TopicPartition, Long> nextOffsets = new HashMap<>();
 
@@ -55,8 +52,9 @@ final class ProjectionLogReader implements AutoCloseable {
 
     ProjectionLogReader(KafkaAccess kafka) {
         this.kafka = kafka;
-        this.consumer =
-                kafka.reader(
+        this.reader =
+                new LogReader(
+                        kafka,
                         Map.of(
                                 "auto.offset.reset",
                                 "none",
@@ -65,8 +63,7 @@ final class ProjectionLogReader implements AutoCloseable {
                                 "fetch.max.bytes",
                                 FETCH_BYTES_MAX));
         this.recordFolder =
-                new ProjectionBatch.RecordFolder(
-                        topic -> consumer.partitionsFor(topic.name()).size());
+                new ProjectionBatch.RecordFolder(topic -> reader.partitions(topic.name()).size());
     }
 
     /** Returns offset 0 and the topic id for every projected partition. */
@@ -97,9 +94,10 @@ final class ProjectionLogReader implements AutoCloseable {
     void seek(Map<TopicPartition, Long> positions) {
         nextOffsets.clear();
         nextOffsets.putAll(positions);
-        consumer.assign(positions.keySet());
-        Map<TopicPartition, Long> beginningOffsets = consumer.beginningOffsets(positions.keySet());
-        initialEndOffsets = consumer.endOffsets(positions.keySet());
+        reader.assign(positions.keySet());
+        Map<TopicPartition, Long> beginningOffsets = reader.beginningOffsets(positions.keySet());
+        initialEndOffsets = reader.endOffsets(positions.keySet());
+        Map<TopicPartition, Long> starts = new HashMap<>();
         positions.forEach((partition, position) -> {
             long begin = beginningOffsets.getOrDefault(partition, 0L);
             if (position > initialEndOffsets.getOrDefault(partition, 0L)) {
@@ -115,15 +113,16 @@ final class ProjectionLogReader implements AutoCloseable {
                         position,
                         begin - 1);
             }
-            consumer.seek(partition, Math.max(position, begin));
+            starts.put(partition, Math.max(position, begin));
         });
+        reader.seek(starts);
     }
 
     /** Returns the next batch, which may be empty. Blocks for up to half a second. */
     ProjectionBatch read() {
         ConsumerRecords<byte[], byte[]> records;
         try {
-            records = consumer.poll(POLL_MAX);
+            records = reader.nextBatch();
         } catch (OffsetOutOfRangeException e) {
             TopicPartition partition = e.offsetOutOfRangePartitions().keySet().iterator().next();
             throw gap(
@@ -133,9 +132,9 @@ final class ProjectionLogReader implements AutoCloseable {
                     e);
         }
         Map<TopicPartition, OffsetAdvance> steps = new HashMap<>();
-        for (TopicPartition partition : consumer.assignment()) {
+        for (TopicPartition partition : reader.assignment()) {
             long from = nextOffsets.getOrDefault(partition, 0L);
-            long to = consumer.position(partition);
+            long to = reader.position(partition);
             if (to != from) {
                 steps.put(
                         partition,
@@ -153,7 +152,7 @@ final class ProjectionLogReader implements AutoCloseable {
     long lag() {
         return nextOffsets.entrySet().stream()
                 .mapToLong(entry ->
-                        consumer.currentLag(entry.getKey())
+                        reader.lag(entry.getKey())
                                 .orElse(
                                         initialEndOffsets.getOrDefault(entry.getKey(), 0L)
                                                 - entry.getValue()))
@@ -162,7 +161,7 @@ final class ProjectionLogReader implements AutoCloseable {
 
     @Override
     public void close() {
-        KafkaAccess.closeQuickly(consumer);
+        reader.close();
     }
 
     private static long latestMs(List<ConsumerRecord<byte[], byte[]>> records) {
@@ -182,7 +181,7 @@ final class ProjectionLogReader implements AutoCloseable {
             TopicPartition partition, long position, String reason, @Nullable Throwable cause) {
         return new ProjectionException(
                 ("%s, partition %d: the projection needs offset %d, but %s. If this is the correct"
-                     + " log, run 'cyxcloud projection reset' to rebuild the tables")
+                                + " log, run 'cyxcloud projection reset' to rebuild the tables")
                         .formatted(partition.topic(), partition.partition(), position, reason),
                 cause);
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.cyxcloud.events.codec.Decoded;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.runtime.EventIds;
@@ -15,6 +16,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -41,12 +43,14 @@ public final class EventAudit implements AutoCloseable {
      */
     private static final long ABORTED_MAX = 8_192;
 
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
     private final RecordCursor events;
     private final RecordCursor commands;
     private final Map<String, RecordDecoder<?>> decoders = new HashMap<>();
 
     public EventAudit(KafkaAccess kafka) {
-        this(new RecordCursor(kafka), new RecordCursor(kafka));
+        this(RecordCursor.uncommitted(kafka, TIMEOUT), RecordCursor.uncommitted(kafka, TIMEOUT));
     }
 
     EventAudit(RecordCursor events, RecordCursor commands) {

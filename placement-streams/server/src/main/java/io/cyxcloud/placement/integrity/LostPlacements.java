@@ -4,12 +4,14 @@ import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.placement.chunk.ChunkChangelog;
 
 import org.apache.kafka.common.TopicPartition;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +28,8 @@ public final class LostPlacements {
     /** 2^64 divided by the golden ratio: spreads consecutive chunk indexes over all bits. */
     private static final long SPREAD = 0x9e3779b97f4a7c15L;
 
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
     private LostPlacements() {}
 
     /**
@@ -37,7 +41,7 @@ public final class LostPlacements {
      */
     public static List<ChunkPlaced> find(
             KafkaAccess kafka, TopicPartition changelog, int partitionCount) {
-        try (RecordCursor cursor = new RecordCursor(kafka)) {
+        try (RecordCursor cursor = RecordCursor.uncommitted(kafka, TIMEOUT)) {
             long[] logged = loggedChunks(cursor, changelog.partition(), partitionCount);
             Map<ChunkId, ChunkPlaced> lost = new LinkedHashMap<>();
             var _ = cursor.open(changelog);

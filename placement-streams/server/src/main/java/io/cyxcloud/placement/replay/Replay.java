@@ -1,15 +1,13 @@
 package io.cyxcloud.placement.replay;
 
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.PartitionDigest;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.runtime.FoldLimits;
 
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
 import java.io.IOException;
@@ -17,10 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -47,13 +43,9 @@ public final class Replay {
         }
     }
 
-    private static final Duration POLL_MAX = Duration.ofMillis(500);
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
     private static final int RECORDS_PER_POLL_MAX = 10_000;
     private static final int FETCH_BYTES_MAX = 16 << 20;
-
-    /** If no expected record arrives for this long, the log is assumed to be lost. */
-    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
     private final KafkaAccess kafka;
     private final Path directory;
@@ -80,7 +72,7 @@ public final class Replay {
      *
      * @return one digest per partition, ordered by table and partition
      * @throws IOException if the directory is not empty or cannot be created
-     * @throws IllegalStateException if the log ends before {@code end}
+     * @throws org.apache.kafka.common.errors.TimeoutException if the log ends before {@code end}
      */
     public List<PartitionDigest> run(ReplayEnd end) throws IOException, InterruptedException {
         Files.createDirectories(directory);
@@ -91,29 +83,25 @@ public final class Replay {
         }
         List<PartitionDigest> digests = new ArrayList<>();
         for (MetadataTable table : MetadataTable.values()) {
-            try (KafkaConsumer<byte[], byte[]> consumer = consumer()) {
-                digests.addAll(fold(consumer, table, end));
+            try (LogReader reader = reader()) {
+                digests.addAll(fold(reader, table, end));
             }
         }
         return digests;
     }
 
-    private List<PartitionDigest> fold(
-            KafkaConsumer<byte[], byte[]> consumer, MetadataTable table, ReplayEnd end)
+    private List<PartitionDigest> fold(LogReader reader, MetadataTable table, ReplayEnd end)
             throws InterruptedException {
         List<String> topics = ReplayedTable.topics(table);
-        Map<TopicPartition, Long> ends = ReplayRange.endOffsets(consumer, topics, end);
-        consumer.assign(ends.keySet());
-        consumer.seekToBeginning(ends.keySet());
+        Map<TopicPartition, Long> ends = ReplayRange.endOffsets(reader, topics, end);
+        reader.seek(reader.beginningOffsets(ends.keySet()));
         FoldLimits limits =
                 new FoldLimits(
                         MembershipLimits.DEFAULT,
                         garbage,
-                        consumer.partitionsFor(
-                                        ReplayedTable.topics(MetadataTable.OBJECTS).getFirst())
+                        reader.partitions(ReplayedTable.topics(MetadataTable.OBJECTS).getFirst())
                                 .size(),
-                        consumer.partitionsFor(
-                                        ReplayedTable.topics(MetadataTable.CHUNKS).getFirst())
+                        reader.partitions(ReplayedTable.topics(MetadataTable.CHUNKS).getFirst())
                                 .size(),
                         _ -> {});
         try (ReplayedTable folded =
@@ -122,63 +110,58 @@ public final class Replay {
                         directory,
                         limits,
                         ReplayRange.partitionNumbers(ends, topics.getFirst()))) {
-            read(consumer, table, ends, folded);
+            read(reader, table, ends, folded);
             return folded.digests();
         }
     }
 
     private void read(
-            KafkaConsumer<byte[], byte[]> consumer,
+            LogReader reader,
             MetadataTable table,
             Map<TopicPartition, Long> ends,
             ReplayedTable folded) {
-        long startNs = System.nanoTime();
-        long reportedNs = startNs;
-        long lastProgressNs = startNs;
-        long count = 0;
-        Set<TopicPartition> done = new HashSet<>();
-        while (true) {
-            long remaining = 0;
-            for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
-                long remainingInPartition = end.getValue() - consumer.position(end.getKey());
-                if (remainingInPartition > 0) {
-                    remaining += remainingInPartition;
-                } else if (done.add(end.getKey())) {
-                    consumer.pause(Set.of(end.getKey()));
-                }
+        ProgressMeter meter = new ProgressMeter(table);
+        var _ =
+                reader.readTo(
+                        ends,
+                        remaining -> {
+                            meter.reportIfDue(remaining);
+                            return true;
+                        },
+                        record -> {
+                            folded.fold(record);
+                            meter.recordCount++;
+                        });
+        meter.report(0);
+    }
+
+    private final class ProgressMeter {
+        private final MetadataTable table;
+        private final long startNs = System.nanoTime();
+        private long reportedNs = startNs;
+        private long recordCount;
+
+        ProgressMeter(MetadataTable table) {
+            this.table = table;
+        }
+
+        void reportIfDue(long remaining) {
+            if (System.nanoTime() - reportedNs > REPORT_INTERVAL.toNanos()) {
+                report(remaining);
             }
-            long nowNs = System.nanoTime();
-            if (remaining == 0 || nowNs - reportedNs > REPORT_INTERVAL.toNanos()) {
-                reportedNs = nowNs;
-                reports.accept(
-                        new Progress(table, count, remaining, Duration.ofNanos(nowNs - startNs)));
-            }
-            if (remaining == 0) {
-                return;
-            }
-            long before = count;
-            ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL_MAX);
-            for (TopicPartition partition : polled.partitions()) {
-                long end = ends.getOrDefault(partition, 0L);
-                for (ConsumerRecord<byte[], byte[]> record : polled.records(partition)) {
-                    if (record.offset() < end) {
-                        folded.fold(record);
-                        count++;
-                    }
-                }
-            }
-            lastProgressNs = count > before ? nowNs : lastProgressNs;
-            if (nowNs - lastProgressNs > STALL_TIMEOUT.toNanos()) {
-                throw new IllegalStateException(
-                        "the log stopped returning records "
-                                + remaining
-                                + " offsets before the end");
-            }
+        }
+
+        void report(long remaining) {
+            reportedNs = System.nanoTime();
+            reports.accept(
+                    new Progress(
+                            table, recordCount, remaining, Duration.ofNanos(reportedNs - startNs)));
         }
     }
 
-    private KafkaConsumer<byte[], byte[]> consumer() {
-        return kafka.reader(
+    private LogReader reader() {
+        return new LogReader(
+                kafka,
                 Map.of(
                         "auto.offset.reset",
                         "earliest",

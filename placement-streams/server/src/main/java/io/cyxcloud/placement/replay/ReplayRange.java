@@ -1,12 +1,11 @@
 package io.cyxcloud.placement.replay;
 
-import io.cyxcloud.events.log.RecordLookup;
+import io.cyxcloud.events.log.LogReader;
+import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.placement.replay.ReplayEnd.AfterPositions;
 import io.cyxcloud.placement.replay.ReplayEnd.At;
 import io.cyxcloud.placement.replay.ReplayEnd.Now;
 
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 
@@ -18,21 +17,21 @@ import java.util.Map;
 
 /** Determines which records of a table's topics a replay folds. */
 final class ReplayRange {
-    private static final Duration POLL_MAX = Duration.ofMillis(500);
+
+    private static final Duration SCAN_TIMEOUT = Duration.ofMinutes(1);
 
     private ReplayRange() {}
 
     /** Returns the exclusive end offset of the replay for each partition. */
     static Map<TopicPartition, Long> endOffsets(
-            Consumer<?, ?> consumer, List<String> topics, ReplayEnd end) {
+            LogReader reader, List<String> topics, ReplayEnd end) {
         List<TopicPartition> partitions = new ArrayList<>();
         for (String topic : topics) {
-            consumer.partitionsFor(topic)
-                    .forEach(p -> partitions.add(new TopicPartition(topic, p.partition())));
+            partitions.addAll(reader.partitions(topic));
         }
         return switch (end) {
-            case Now _ -> new HashMap<>(consumer.endOffsets(partitions));
-            case At(long timeMs) -> endOffsetsAt(consumer, partitions, timeMs);
+            case Now _ -> new HashMap<>(reader.endOffsets(partitions));
+            case At(long timeMs) -> endOffsetsAt(reader, partitions, timeMs);
             case AfterPositions after -> endOffsetsAfter(partitions, after);
         };
     }
@@ -47,20 +46,20 @@ final class ReplayRange {
     }
 
     private static Map<TopicPartition, Long> endOffsetsAt(
-            Consumer<?, ?> consumer, List<TopicPartition> partitions, long timeMs) {
+            LogReader reader, List<TopicPartition> partitions, long timeMs) {
         Map<TopicPartition, Long> times = new HashMap<>();
         // The time is inclusive, as it is for as-of reads.
         partitions.forEach(p -> times.put(p, timeMs + 1));
-        Map<TopicPartition, OffsetAndTimestamp> found = consumer.offsetsForTimes(times);
-        Map<TopicPartition, Long> ends = new HashMap<>(consumer.endOffsets(partitions));
-        long futureMs = System.currentTimeMillis() + RecordLookup.FUTURE_MS;
+        Map<TopicPartition, OffsetAndTimestamp> found = reader.offsetsForTimes(times);
+        Map<TopicPartition, Long> ends = new HashMap<>(reader.endOffsets(partitions));
+        long futureMs = System.currentTimeMillis() + RecordCursor.FUTURE_MS;
         ends.replaceAll((p, logEnd) -> {
             OffsetAndTimestamp first = found.get(p);
             if (first == null) {
                 return logEnd;
             }
             return first.timestamp() > futureMs
-                    ? scan(consumer, p, first.offset(), logEnd, timeMs, futureMs)
+                    ? scan(reader, p, first.offset(), timeMs, futureMs)
                     : first.offset();
         });
         return ends;
@@ -72,22 +71,19 @@ final class ReplayRange {
      * later record.
      */
     private static long scan(
-            Consumer<?, ?> consumer,
-            TopicPartition partition,
-            long from,
-            long logEnd,
-            long timeMs,
-            long futureMs) {
-        consumer.assign(List.of(partition));
-        consumer.seek(partition, from);
+            LogReader reader, TopicPartition partition, long from, long timeMs, long futureMs) {
+
+        RecordCursor cursor =
+                new RecordCursor(reader, SCAN_TIMEOUT); // the caller closes the reader
+        var _ = cursor.open(partition);
         long end = from;
-        while (consumer.position(partition) < logEnd) {
-            for (ConsumerRecord<?, ?> record : consumer.poll(POLL_MAX)) {
-                if (record.timestamp() <= timeMs) {
-                    end = record.offset() + 1;
-                } else if (record.timestamp() <= futureMs) {
-                    return end;
-                }
+        for (var record = cursor.from(from);
+                record != null;
+                record = cursor.from(record.offset() + 1)) {
+            if (record.timestamp() <= timeMs) {
+                end = record.offset() + 1;
+            } else if (record.timestamp() <= futureMs) {
+                break;
             }
         }
         return end;

@@ -1,7 +1,7 @@
 package io.cyxcloud.placement.service;
 
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.log.RecordLookup;
+import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.placement.topology.ServedPartitions;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -23,7 +23,7 @@ final class EmptyOffsets implements AutoCloseable {
     private final ServedPartitions served;
     private final KafkaAccess kafka;
     private Map<TopicPartition, Long> waitingAt = Map.of();
-    private @Nullable RecordLookup lookup;
+    private @Nullable RecordCursor cursor;
 
     EmptyOffsets(ServedPartitions served, KafkaAccess kafka) {
         this.served = served;
@@ -49,17 +49,18 @@ final class EmptyOffsets implements AutoCloseable {
 
     /** Returns the offset of the next committed record, or the end of the committed records. */
     private long nextRecord(TopicPartition partition, long from) {
-        if (lookup == null) {
-            lookup = new RecordLookup(kafka);
+        if (cursor == null) {
+            cursor = RecordCursor.committed(kafka);
         }
-        long end = lookup.end(partition);
-        return lookup.first(partition, from, end).map(ConsumerRecord::offset).orElse(end);
+        long end = cursor.open(partition);
+        ConsumerRecord<byte[], byte[]> next = cursor.from(from);
+        return next == null ? end : next.offset();
     }
 
     @Override
     public void close() {
-        if (lookup != null) {
-            lookup.close();
+        if (cursor != null) {
+            cursor.close();
         }
     }
 }

@@ -15,9 +15,9 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.client.RoutedMetadata;
 import io.cyxcloud.placement.clock.ClockMonitor;
+import io.cyxcloud.placement.endoffsets.KafkaEndOffsets;
 import io.cyxcloud.placement.integrity.FoldClients;
 import io.cyxcloud.placement.lifecycle.LifecycleSweep;
-import io.cyxcloud.placement.query.KafkaEndOffsets;
 import io.cyxcloud.placement.query.ObservedRoute;
 import io.cyxcloud.placement.query.QueryListener;
 import io.cyxcloud.placement.query.QueryServer;
@@ -250,7 +250,7 @@ public final class PlacementService implements AutoCloseable {
                         .exceptionally(failure -> {
                             LOG.warn(
                                     "failed to append an idle tick, so garbage collection is"
-                                        + " delayed: {}",
+                                            + " delayed: {}",
                                     failure.toString());
                             return null;
                         });

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.log.LogReader;
+import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.topic.Topics;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -69,6 +71,6 @@ final class EventAuditTest {
                     }
                 };
         consumer.updateEndOffsets(Map.of(partition, (long) sources.length));
-        return new RecordCursor(consumer);
+        return new RecordCursor(new LogReader(consumer), Duration.ofSeconds(10));
     }
 }

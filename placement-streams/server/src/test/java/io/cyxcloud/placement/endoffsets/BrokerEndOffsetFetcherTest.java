@@ -1,4 +1,4 @@
-package io.cyxcloud.placement.query;
+package io.cyxcloud.placement.endoffsets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.cyxcloud.placement.query;
+package io.cyxcloud.placement.endoffsets;
 
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.ListOffsetsResponseData;

@@ -1,7 +1,8 @@
-package io.cyxcloud.placement.query;
+package io.cyxcloud.placement.endoffsets;
 
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.placement.query.EndOffsetSource;
 
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;

@@ -1,4 +1,4 @@
-package io.cyxcloud.placement.query;
+package io.cyxcloud.placement.endoffsets;
 
 import io.cyxcloud.placement.protocol.WakeupBatch;
 

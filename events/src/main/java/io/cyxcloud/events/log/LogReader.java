@@ -1,0 +1,206 @@
+package io.cyxcloud.events.log;
+
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.WakeupException;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.LongPredicate;
+
+/**
+ * Reads chosen partitions on the calling thread, without a consumer group. Use {@link ConsumerLoop}
+ * to share partitions or commit offsets.
+ *
+ * <p>Methods block, and throw {@link KafkaException} if no broker responds in time. End offsets are
+ * exclusive. One thread reads; any thread may call {@link #stop}.
+ */
+public final class LogReader implements AutoCloseable {
+    /** Receives records on the reading thread, in offset order within each partition. */
+    public interface Sink {
+        void accept(ConsumerRecord<byte[], byte[]> record);
+    }
+
+    /** Too short to wait for the in-flight fetch, which the broker may hold for seconds. */
+    static final Duration CLOSE_TIMEOUT = Duration.ofMillis(20);
+
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
+
+    private final Consumer<byte[], byte[]> consumer;
+    private volatile boolean stopped;
+
+    /**
+     * Opens a reader of committed records.
+     *
+     * @param overrides additional consumer properties, which take precedence
+     */
+    public LogReader(KafkaAccess kafka, Map<String, ?> overrides) {
+        this(kafka.reader(overrides));
+    }
+
+    /** Takes ownership of a consumer that has no subscription. */
+    public LogReader(Consumer<byte[], byte[]> consumer) {
+        this.consumer = consumer;
+    }
+
+    /** Returns the partitions of a topic; empty if the topic does not exist. */
+    public List<TopicPartition> partitions(String topic) {
+        return consumer.partitionsFor(topic).stream()
+                .map(info -> new TopicPartition(topic, info.partition()))
+                .toList();
+    }
+
+    public Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions) {
+        return consumer.beginningOffsets(partitions);
+    }
+
+    /** Returns the last stable offsets, or the high watermarks with {@code read_uncommitted}. */
+    public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
+        return consumer.endOffsets(partitions);
+    }
+
+    /**
+     * Returns each partition's first record at or after a time. Partitions without one are absent.
+     *
+     * @param times Unix ms
+     */
+    public Map<TopicPartition, OffsetAndTimestamp> offsetsForTimes(
+            Map<TopicPartition, Long> times) {
+        Map<TopicPartition, OffsetAndTimestamp> found =
+                new HashMap<>(consumer.offsetsForTimes(times));
+        found.values().removeIf(first -> first == null);
+        return found;
+    }
+
+    /** Selects the partitions to read. Those that were already selected keep their position. */
+    public void assign(Collection<TopicPartition> partitions) {
+        consumer.assign(partitions);
+    }
+
+    public Set<TopicPartition> assignment() {
+        return consumer.assignment();
+    }
+
+    /** Selects exactly these partitions, and positions each at its offset. */
+    public void seek(Map<TopicPartition, Long> offsets) {
+        consumer.assign(offsets.keySet());
+        consumer.resume(offsets.keySet());
+        offsets.forEach(consumer::seek);
+    }
+
+    /** Returns the offset of the next record to read. */
+    public long position(TopicPartition partition) {
+        return consumer.position(partition);
+    }
+
+    /** Returns the offsets still to read according to the last fetch; empty before the first. */
+    public OptionalLong lag(TopicPartition partition) {
+        return consumer.currentLag(partition);
+    }
+
+    /** Returns the next records, or none after half a second. */
+    public ConsumerRecords<byte[], byte[]> nextBatch() {
+        return consumer.poll(POLL_TIMEOUT);
+    }
+
+    /** Reads at least to the current end offsets. Reading can continue afterwards. */
+    public void catchUp(Sink sink) {
+        Map<TopicPartition, Long> ends = endOffsets(assignment());
+        while (!stopped
+                && ends.entrySet().stream()
+                        .anyMatch(end -> position(end.getKey()) < end.getValue())) {
+            nextBatch().forEach(sink::accept);
+        }
+    }
+
+    /** Reads until {@link #stop} is called. */
+    public void follow(Sink sink) {
+        try {
+            while (!stopped) {
+                nextBatch().forEach(sink::accept);
+            }
+        } catch (WakeupException e) {
+            if (!stopped) {
+                throw e;
+            }
+        }
+    }
+
+    /** Like {@link #readTo(Map, LongPredicate, Sink)}, without returning early. */
+    public void readTo(Map<TopicPartition, Long> ends, Sink sink) {
+        var _ = readTo(ends, _ -> true, sink);
+    }
+
+    /**
+     * Reads exactly the records before the end offsets. Call {@link #seek} to read any further.
+     *
+     * @param ends an end offset for each selected partition
+     * @param proceed receives the number of remaining offsets before each batch, and returns false
+     *     to return early; a later call continues from there
+     * @return whether all end offsets were reached
+     * @throws TimeoutException if no partition advances for a minute
+     */
+    public boolean readTo(Map<TopicPartition, Long> ends, LongPredicate proceed, Sink sink) {
+        long progressNs = System.nanoTime();
+        long remaining = pauseFinished(ends);
+        while (remaining > 0 && !stopped && proceed.test(remaining)) {
+            ConsumerRecords<byte[], byte[]> batch = nextBatch();
+            for (TopicPartition partition : batch.partitions()) {
+                long end = ends.getOrDefault(partition, 0L);
+                for (ConsumerRecord<byte[], byte[]> record : batch.records(partition)) {
+                    if (record.offset() < end) {
+                        sink.accept(record);
+                    }
+                }
+            }
+            long before = remaining;
+            remaining = pauseFinished(ends);
+            if (remaining < before) {
+                progressNs = System.nanoTime();
+            } else if (System.nanoTime() - progressNs > STALL_TIMEOUT.toNanos()) {
+                throw new TimeoutException(
+                        "reading the log stalled %d offsets before the end; check that all partitions are online"
+                                .formatted(remaining));
+            }
+        }
+        return remaining == 0;
+    }
+
+    /** Pauses the partitions that reached their end, and returns the offsets that remain. */
+    private long pauseFinished(Map<TopicPartition, Long> ends) {
+        long remaining = 0;
+        for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
+            long behind = end.getValue() - position(end.getKey());
+            if (behind > 0) {
+                remaining += behind;
+            } else {
+                consumer.pause(List.of(end.getKey()));
+            }
+        }
+        return remaining;
+    }
+
+    /** Makes {@link #follow} return. Any other blocked call throws {@link WakeupException}. */
+    public void stop() {
+        stopped = true;
+        consumer.wakeup();
+    }
+
+    @Override
+    public void close() {
+        stopped = true;
+        consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
+    }
+}
