@@ -13,6 +13,7 @@
     <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store-client</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store-node</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-base</artifactId><scope>test</scope></dependency>
   </dependencies>

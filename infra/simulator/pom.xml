@@ -13,5 +13,6 @@
     <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-server</artifactId></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>repair-streams</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
   </dependencies>
 </project>

@@ -7,13 +7,16 @@ import io.cyxcloud.cli.CyxCloud;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Checks that the generated man pages include the benchmark commands. */
 class ManualTest {
     @Test
-    void generatesManPagesForBenchmarks(@TempDir Path directory) {
+    void generatesManPagesForBenchmarks(@TempDir Path directory) throws IOException {
         assertThat(CyxCloud.commandLine().execute("manual", directory.toString())).isZero();
-        assertThat(directory.resolve("cyxcloud-bench-s3.1")).content().contains("(70 % GET)");
+        String page = Files.readString(directory.resolve("cyxcloud-bench-s3.1"));
+        assertThat(page.replace("\n\\&", "")).containsIgnoringWhitespaces("(70 % GET)");
     }
 }

@@ -5,6 +5,8 @@ import io.cyxcloud.simulator.durability.FailureModel;
 import io.cyxcloud.simulator.durability.MarkovChain;
 import io.cyxcloud.simulator.durability.MonteCarlo;
 
+import org.HdrHistogram.Histogram;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,15 +39,15 @@ public record DurabilityEstimate(
                 plan.rates().nodeLosses()
                         + plan.rates().diskLosses() / plan.disks()
                         + plan.rates().rackLosses();
-        DurationHistogram[] restored = outcome.measured().restored;
+        Histogram[] restored = outcome.measured().restored;
         List<List<Double>> samples = new ArrayList<>();
         List<Integer> measured = new ArrayList<>();
-        DurationHistogram last = restored[1];
+        Histogram last = restored[1];
         int survived =
                 scheme.family()
                         .lossesSurvived(); // This is the worst case, which is pessimistic for LRC.
         for (int lost = 1; lost <= survived; lost++) {
-            if (restored[lost].count() > 0) {
+            if (restored[lost].getTotalCount() > 0) {
                 last = restored[lost];
                 measured.add(lost);
             }
@@ -71,10 +73,13 @@ public record DurabilityEstimate(
         return FailureModel.nines(monteCarlo.meanYearsToLoss());
     }
 
-    private static List<Double> samples(DurationHistogram durations) {
+    private static List<Double> samples(Histogram durations) {
         List<Double> samples = new ArrayList<>();
-        for (int i = 0; i < SAMPLES && durations.count() > 0; i++) {
-            samples.add(Math.max(1.0, (double) durations.quantileMs((i + 0.5) / SAMPLES)));
+        for (int i = 0; i < SAMPLES && durations.getTotalCount() > 0; i++) {
+            samples.add(
+                    Math.max(
+                            1.0,
+                            (double) durations.getValueAtPercentile(100 * (i + 0.5) / SAMPLES)));
         }
         return samples;
     }

@@ -58,7 +58,8 @@ final class MembershipChecker {
                         () -> event + " while more than a third fell silent with it");
                 measured.nodesFailed++;
                 if (node.silentSinceMs() <= agenda.nowMs()) {
-                    measured.detection.add(agenda.nowMs() - node.silentSinceMs());
+                    measured.detection.recordValue(
+                            Math.max(0, agenda.nowMs() - node.silentSinceMs()));
                 }
             }
         }

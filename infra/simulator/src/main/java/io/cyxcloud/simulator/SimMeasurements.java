@@ -1,18 +1,23 @@
 package io.cyxcloud.simulator;
 
+import org.HdrHistogram.Histogram;
+
 /** The counters and timings of a run. Not thread-safe. */
 final class SimMeasurements {
+    /** The precision of the histograms, whose values are in ms. */
+    private static final int SIGNIFICANT_DIGITS = 3;
+
     /** The number of points in a plot. */
     private static final int SPANS = 1_000;
 
     /** The time from a node going silent until it is marked failed. */
-    final DurationHistogram detection = new DurationHistogram();
+    final Histogram detection = new Histogram(SIGNIFICANT_DIGITS);
 
     /**
      * The time from the loss of a shard's last copy until it is stored again, indexed by the number
      * of shards then lost.
      */
-    final DurationHistogram[] restored;
+    final Histogram[] restored;
 
     /** Redundancy on the disks, where temporarily unavailable nodes count. */
     final RedundancyTimeline onDisks;
@@ -36,9 +41,9 @@ final class SimMeasurements {
 
     SimMeasurements(SimulationPlan plan, long nowMs) {
         int total = plan.total();
-        restored = new DurationHistogram[total + 1];
+        restored = new Histogram[total + 1];
         for (int i = 0; i < restored.length; i++) {
-            restored[i] = new DurationHistogram();
+            restored[i] = new Histogram(SIGNIFICANT_DIGITS);
         }
         long spanMs = Math.ceilDiv(plan.durationMs(), SPANS);
         onDisks = new RedundancyTimeline(nowMs, spanMs, total, plan.chunks());
@@ -58,14 +63,14 @@ final class SimMeasurements {
     }
 
     void restored(int missing, long ms) {
-        restored[missing].add(ms);
+        restored[missing].recordValue(Math.max(0, ms));
     }
 
     /** Returns all repair times, regardless of how many shards were lost. */
-    DurationHistogram allRestored() {
-        DurationHistogram all = new DurationHistogram();
-        for (DurationHistogram some : restored) {
-            all.addAll(some);
+    Histogram allRestored() {
+        Histogram all = new Histogram(SIGNIFICANT_DIGITS);
+        for (Histogram some : restored) {
+            all.add(some);
         }
         return all;
     }

@@ -3,6 +3,7 @@ package io.cyxcloud.simulator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.cyxcloud.events.json.Json;
+import org.HdrHistogram.Histogram;
 
 import java.util.Formatter;
 import java.util.Locale;
@@ -32,15 +33,15 @@ public final class SimulationReport {
                         "%,d, including %,d nodes and %,d disks lost permanently",
                         outcome.faults(), m.nodeLosses, m.diskLosses);
         line(out, "time to detection")
-                .format("%s; %,d nodes", times(m.detection), m.detection.count());
-        DurationHistogram all = m.allRestored();
-        line(out, "time to repair").format("%s; %,d shards", times(all), all.count());
+                .format("%s; %,d nodes", times(m.detection), m.detection.getTotalCount());
+        Histogram all = m.allRestored();
+        line(out, "time to repair").format("%s; %,d shards", times(all), all.getTotalCount());
         for (int lost = 1; lost < m.restored.length; lost++) {
-            if (m.restored[lost].count() > 0) {
+            if (m.restored[lost].getTotalCount() > 0) {
                 line(out, "  with " + lost + " lost")
                         .format(
                                 "%s; %,d shards",
-                                times(m.restored[lost]), m.restored[lost].count());
+                                times(m.restored[lost]), m.restored[lost].getTotalCount());
             }
         }
         line(out, "repairs")
@@ -122,7 +123,7 @@ public final class SimulationReport {
         durations(json.putObject("repairMs"), m.allRestored());
         ObjectNode byLost = json.putObject("repairMsByLostShards");
         for (int lost = 1; lost < m.restored.length; lost++) {
-            if (m.restored[lost].count() > 0) {
+            if (m.restored[lost].getTotalCount() > 0) {
                 durations(byLost.putObject(Integer.toString(lost)), m.restored[lost]);
             }
         }
@@ -155,18 +156,18 @@ public final class SimulationReport {
         return json.toPrettyString();
     }
 
-    private static void durations(ObjectNode node, DurationHistogram durations) {
-        node.put("count", durations.count())
-                .put("mean", durations.meanMs())
-                .put("median", durations.quantileMs(0.5))
-                .put("p99", durations.quantileMs(0.99));
+    private static void durations(ObjectNode node, Histogram durations) {
+        node.put("count", durations.getTotalCount())
+                .put("mean", durations.getMean())
+                .put("median", durations.getValueAtPercentile(50))
+                .put("p99", durations.getValueAtPercentile(99));
     }
 
-    private static String times(DurationHistogram durations) {
+    private static String times(Histogram durations) {
         return "median "
-                + time(durations.quantileMs(0.5))
+                + time(durations.getValueAtPercentile(50))
                 + ", p99 "
-                + time(durations.quantileMs(0.99));
+                + time(durations.getValueAtPercentile(99));
     }
 
     private static String time(long ms) {

@@ -21,7 +21,7 @@ class SimulationTest {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             SimulationOutcome outcome = run(SimulationPlans.highFaultRate(seed), true, false);
             assertThat(outcome.measured().rebuiltShards).isPositive();
-            assertThat(outcome.measured().detection.count()).isPositive();
+            assertThat(outcome.measured().detection.getTotalCount()).isPositive();
         }
     }
 

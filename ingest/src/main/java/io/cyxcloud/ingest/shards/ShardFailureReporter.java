@@ -1,16 +1,18 @@
 package io.cyxcloud.ingest.shards;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
-import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.Map;
+import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 
@@ -23,7 +25,7 @@ import java.util.concurrent.Semaphore;
 public final class ShardFailureReporter {
     private static final Logger LOG = LoggerFactory.getLogger(ShardFailureReporter.class);
     private static final int RECENT_REPORTS_MAX = 4096;
-    private static final long REPEAT_AFTER_MS = 10_000;
+    private static final Duration REPEAT_AFTER = Duration.ofSeconds(10);
     private static final int WAITING_MAX = 64;
 
     private record ShardCopy(ShardId shard, NodeId node) {}
@@ -31,7 +33,12 @@ public final class ShardFailureReporter {
     private final DataPathLog log;
     private final String reporter;
     private final Semaphore waiting = new Semaphore(WAITING_MAX);
-    private final Map<ShardCopy, Long> reportedMs = BoundedMaps.fifo(RECENT_REPORTS_MAX);
+    private final Cache<ShardCopy, Boolean> reported =
+            Caffeine.newBuilder()
+                    .maximumSize(RECENT_REPORTS_MAX)
+                    .expireAfterWrite(REPEAT_AFTER)
+                    .executor(Runnable::run)
+                    .build();
 
     public ShardFailureReporter(DataPathLog log, String reporter) {
         this.log = log;
@@ -40,26 +47,22 @@ public final class ShardFailureReporter {
 
     public void missing(ShardId shard, NodeId node) {
         long nowMs = System.currentTimeMillis();
-        report(new ShardMissing(shard, node, reporter, nowMs), nowMs);
+        report(new ShardMissing(shard, node, reporter, nowMs));
     }
 
     public void corrupt(ShardId shard, NodeId node, String detail) {
         long nowMs = System.currentTimeMillis();
-        report(new ShardCorrupt(shard, node, reporter, detail, nowMs), nowMs);
+        report(new ShardCorrupt(shard, node, reporter, detail, nowMs));
     }
 
-    private void report(ShardEvent event, long nowMs) {
+    private void report(ShardEvent event) {
         ShardCopy copy = new ShardCopy(event.shard(), event.node());
-        synchronized (reportedMs) {
-            Long last = reportedMs.get(copy);
-            if (last != null && nowMs - last < REPEAT_AFTER_MS) {
-                return;
-            }
-            if (!waiting.tryAcquire()) {
-                return;
-            }
-            reportedMs.remove(copy); // reinsert as the newest entry
-            reportedMs.put(copy, nowMs);
+        if (reported.asMap().putIfAbsent(copy, true) != null) {
+            return;
+        }
+        if (!waiting.tryAcquire()) {
+            reported.invalidate(copy);
+            return;
         }
         LOG.warn("{}", event);
         var _ =

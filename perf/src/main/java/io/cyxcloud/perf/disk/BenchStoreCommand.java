@@ -1,7 +1,7 @@
 package io.cyxcloud.perf.disk;
 
-import io.cyxcloud.perf.measure.ByteSize;
 import io.cyxcloud.perf.measure.SizeConverter;
+import io.cyxcloud.server.config.ByteSize;
 import io.cyxcloud.server.process.DirectoryTree;
 
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,7 @@ public final class BenchStoreCommand implements Callable<Integer> {
             paramLabel = "DIR",
             description =
                     "New directory on the disk to measure, deleted afterwards. Default:"
-                        + " ${DEFAULT-VALUE}.")
+                            + " ${DEFAULT-VALUE}.")
     Path directory;
 
     @Option(
@@ -114,7 +114,7 @@ public final class BenchStoreCommand implements Callable<Integer> {
             converter = SizeConverter.class,
             description =
                     "Measure crash recovery instead: kill a process after it has stored this much,"
-                        + " then reopen its directory.")
+                            + " then reopen its directory.")
     @Nullable ByteSize recovery;
 
     @Override

@@ -1,7 +1,8 @@
 package io.cyxcloud.perf.disk;
 
-import io.cyxcloud.perf.measure.LatencyHistogram;
+import io.cyxcloud.perf.measure.Latencies;
 
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -21,7 +22,6 @@ import java.util.concurrent.atomic.AtomicReference;
 final class StoreRun {
     private static final double NANOS = 1e9;
     private static final double GIB = 1 << 30;
-    private static final double P99 = 0.99;
 
     /** A range read covers one random page of a shard. */
     private static final int RANGE_BYTES = 4 << 10;
@@ -95,19 +95,19 @@ final class StoreRun {
         var _ = load(operation, seconds / 4);
         ProcessUsage before = ProcessUsage.now();
         long start = System.nanoTime();
-        LatencyHistogram latencies = load(operation, seconds);
+        Histogram latencies = load(operation, seconds);
         double took = (System.nanoTime() - start) / NANOS;
         ProcessUsage after = ProcessUsage.now();
         int each = operation == Operation.RANGE ? rangeBytes() : sizeBytes;
-        double bytes = (double) latencies.count() * each;
+        double bytes = (double) latencies.getTotalCount() * each;
         return new Result(
                 kind,
                 operation,
                 sizeBytes,
                 writers,
                 bytes / 1e6 / took,
-                latencies.count() / took,
-                latencies.quantileNs(P99) / 1e6,
+                latencies.getTotalCount() / took,
+                latencies.getValueAtPercentile(99) / 1e6,
                 (after.cpuSeconds() - before.cpuSeconds()) / (bytes / GIB),
                 operation == Operation.PUT
                         ? (after.writtenBytes() - before.writtenBytes()) / bytes
@@ -118,12 +118,12 @@ final class StoreRun {
         return Math.min(RANGE_BYTES, sizeBytes);
     }
 
-    private LatencyHistogram load(Operation operation, double seconds) throws InterruptedException {
+    private Histogram load(Operation operation, double seconds) throws InterruptedException {
         long endNanos = System.nanoTime() + (long) (seconds * NANOS);
-        List<LatencyHistogram> histograms = new ArrayList<>();
+        List<Histogram> histograms = new ArrayList<>();
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < writers; i++) {
-            LatencyHistogram latencies = new LatencyHistogram();
+            Histogram latencies = Latencies.histogram();
             histograms.add(latencies);
             threads.add(Thread.ofPlatform().start(() -> work(operation, endNanos, latencies)));
         }
@@ -134,18 +134,18 @@ final class StoreRun {
         if (failed != null) {
             throw new IllegalStateException(operation + " failed: " + failed, failed);
         }
-        LatencyHistogram all = new LatencyHistogram();
+        Histogram all = Latencies.histogram();
         histograms.forEach(all::add);
         return all;
     }
 
-    private void work(Operation operation, long endNanos, LatencyHistogram latencies) {
+    private void work(Operation operation, long endNanos, Histogram latencies) {
         try {
             long before = System.nanoTime();
             do { // Run at least once, even if this thread started late.
                 run(operation);
                 long now = System.nanoTime();
-                latencies.record(now - before);
+                latencies.recordValue(now - before);
                 before = now;
             } while (before < endNanos);
         } catch (IOException | InterruptedException | RuntimeException e) {

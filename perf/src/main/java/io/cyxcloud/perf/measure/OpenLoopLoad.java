@@ -1,5 +1,7 @@
 package io.cyxcloud.perf.measure;
 
+import org.HdrHistogram.Histogram;
+
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -22,7 +24,7 @@ public final class OpenLoopLoad {
     private static final long STEP_NS = 500_000;
 
     private final LongConsumer operation;
-    private final LatencyHistogram latencies = new LatencyHistogram();
+    private final Histogram latencies = Latencies.histogram();
     private final LongAdder failed = new LongAdder();
     private final Semaphore free = new Semaphore(IN_FLIGHT_MAX);
 
@@ -37,12 +39,12 @@ public final class OpenLoopLoad {
 
     /** The result of a run. The rate covers the time until the last operation finished. */
     public record Result(double perSecond, long p50Ns, long p99Ns, long maxNs, long failed) {
-        public static Result of(double perSecond, LatencyHistogram latencies, long failed) {
+        public static Result of(double perSecond, Histogram latencies, long failed) {
             return new Result(
                     perSecond,
-                    latencies.quantileNs(0.5),
-                    latencies.quantileNs(0.99),
-                    latencies.maxNs(),
+                    latencies.getValueAtPercentile(50),
+                    latencies.getValueAtPercentile(99),
+                    latencies.getMaxValue(),
                     failed);
         }
     }
@@ -67,7 +69,7 @@ public final class OpenLoopLoad {
         }
         double took = (System.nanoTime() - startNs) / 1e9;
         synchronized (latencies) {
-            return Result.of(latencies.count() / took, latencies, failed.sum());
+            return Result.of(latencies.getTotalCount() / took, latencies, failed.sum());
         }
     }
 
@@ -76,7 +78,7 @@ public final class OpenLoopLoad {
             operation.accept(number);
             long tookNs = System.nanoTime() - dueNs;
             synchronized (latencies) {
-                latencies.record(tookNs);
+                latencies.recordValue(tookNs);
             }
         } catch (RuntimeException e) {
             failed.increment();

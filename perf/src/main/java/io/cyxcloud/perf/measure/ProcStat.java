@@ -5,13 +5,11 @@ package io.cyxcloud.perf.measure;
  *
  * @param pid the process id
  * @param parentPid the parent's process id
- * @param sessionId the session leader's process id
  * @param cpuTicks the user and system time of the process and its reaped children, at {@link
  *     #TICKS_PER_SECOND}
  * @param residentPages the resident set size, in pages
  */
-public record ProcStat(
-        long pid, long parentPid, long sessionId, long cpuTicks, long residentPages) {
+public record ProcStat(long pid, long parentPid, long cpuTicks, long residentPages) {
     /** USER_HZ: 100 on every Linux architecture that runs a JVM, whatever the kernel's own HZ. */
     public static final int TICKS_PER_SECOND = 100;
 
@@ -29,7 +27,7 @@ public record ProcStat(
         if (fields.length < 22) {
             throw new IllegalArgumentException("too few fields in /proc/PID/stat: " + line);
         }
-        // fields[0] is field 3 of proc(5): state; 4 ppid; 6 session; 14 utime, 15 stime,
+        // fields[0] is field 3 of proc(5): state; 4 ppid;  14 utime, 15 stime,
         // 16 cutime, 17 cstime; 24 rss
         long ticks = 0;
         for (int field = 14; field <= 17; field++) {
@@ -38,7 +36,6 @@ public record ProcStat(
         return new ProcStat(
                 Long.parseLong(line.substring(0, open).strip()),
                 Long.parseLong(fields[1]),
-                Long.parseLong(fields[3]),
                 ticks,
                 Long.parseLong(fields[21]));
     }

@@ -7,11 +7,12 @@ import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.perf.measure.LatencyHistogram;
+import io.cyxcloud.perf.measure.Latencies;
 import io.cyxcloud.perf.measure.OpenLoopLoad;
-import io.cyxcloud.perf.measure.SessionPriority;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.server.process.DirectoryTree;
+
+import org.HdrHistogram.Histogram;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -42,11 +43,11 @@ import java.util.concurrent.atomic.AtomicLong;
         mixinStandardHelpOptions = true,
         description = {
             "Measure lookups, commits and listings on one metadata instance and one broker, each"
-                + " in",
+                    + " in",
             "its own process, over HTTP/2 with mutual TLS. Latency counts from a request's"
-                + " scheduled",
+                    + " scheduled",
             "start. Each round prints a line with the CPU time per operation in the instance and"
-                + " in",
+                    + " in",
             "the other two processes. The medians are compared with the performance targets."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -113,32 +114,22 @@ public final class BenchMetadataCommand implements Callable<Integer> {
             paramLabel = "S",
             description =
                     "Duration of the warm-up, which also writes the first keys. Default:"
-                        + " ${DEFAULT-VALUE}.")
+                            + " ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Option(
             names = "--restore",
             description =
                     "At the end, delete the instance's state and measure how long it takes to"
-                        + " restore.")
+                            + " restore.")
     boolean restore;
-
-    @Option(
-            names = "--nice",
-            defaultValue = "-15",
-            paramLabel = "N",
-            description = {
-                "Nice value of the three processes, from -20 to 19. Negative values need root;",
-                "0 gives no priority. Default: ${DEFAULT-VALUE}."
-            })
-    int nice;
 
     private final AtomicLong written = new AtomicLong();
 
     @Override
     public Integer call() throws Exception {
         checkOptions();
-        print(SessionPriority.renice(nice));
+
         Path directory = Files.createTempDirectory("cyxcloud-bench");
         PrintWriter err = spec.commandLine().getErr();
         try (MetadataCluster cluster = MetadataCluster.start(directory, err::println)) {
@@ -151,9 +142,6 @@ public final class BenchMetadataCommand implements Callable<Integer> {
     }
 
     private void checkOptions() {
-        if (nice < -20 || nice > 19) {
-            throw new ParameterException(spec.commandLine(), "--nice: expected -20 to 19");
-        }
         long last = WARMUP_KEYS;
         for (long count : keys) {
             if (count < last) {
@@ -307,14 +295,14 @@ public final class BenchMetadataCommand implements Callable<Integer> {
     /** Lists all keys repeatedly until the time is up. */
     private static OpenLoopLoad.Result list(
             Metadata metadata, BucketId bucket, int pageKeys, double time) {
-        LatencyHistogram pages = new LatencyHistogram();
+        Histogram pages = Latencies.histogram();
         long startNs = System.nanoTime();
         long listed = 0;
         String after = "";
         do {
             long requestNs = System.nanoTime();
             ObjectPage page = metadata.list(new ListQuery(bucket, "", "", after, pageKeys));
-            pages.record(System.nanoTime() - requestNs);
+            pages.recordValue(System.nanoTime() - requestNs);
             listed += page.entries().size();
             after = page.truncated() ? page.nextStartAfter() : "";
         } while (!after.isEmpty() || System.nanoTime() - startNs < time * 1e9);

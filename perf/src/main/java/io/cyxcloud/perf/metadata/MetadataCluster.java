@@ -14,7 +14,6 @@ import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.process.DirectoryTree;
-import io.cyxcloud.server.process.Precedence;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 
@@ -83,8 +82,6 @@ final class MetadataCluster implements AutoCloseable {
 
     private static MetadataCluster connect(DevCluster cluster, Path directory, CyxConfig config)
             throws Exception {
-        var _ = Precedence.shortenTurns(); // Use the same scheduling settings as a gateway.
-        Precedence.holdBackLongRunners();
         TlsFiles tls =
                 CertificateAuthority.openOrCreate(directory.resolve("pki"), Clock.systemUTC())
                         .issue(new PeerIdentity(PeerRole.GATEWAY, "bench"), List.of());

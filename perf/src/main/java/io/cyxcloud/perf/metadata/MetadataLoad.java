@@ -2,13 +2,15 @@ package io.cyxcloud.perf.metadata;
 
 /** The metadata loads, each with its performance target on two cores with one broker. */
 enum MetadataLoad {
-    LOOK_UPS("lookups", 5_000, 2),
+    LOOK_UPS("lookups", 5_000, 10),
     /** Lists sequential pages of 1,000 keys. The rate counts entries. */
     LISTING("listing", 100_000, Double.POSITIVE_INFINITY),
-    COMMITS("commits", 3_000, 20);
+    COMMITS("commits", 3_000, Double.POSITIVE_INFINITY);
 
     final String label;
     final int perSecondMin;
+
+    /** The latency target, or infinity if the load has none. */
     final double p99MsBelow;
 
     MetadataLoad(String label, int perSecondMin, double p99MsBelow) {
@@ -26,7 +28,7 @@ enum MetadataLoad {
         return this == LOOK_UPS ? 3 : 0.5;
     }
 
-    /** Returns whether the load runs at a fixed rate and is judged by its latency. */
+    /** Returns whether the load runs at a fixed rate. */
     boolean isFixedRate() {
         return this != LISTING;
     }

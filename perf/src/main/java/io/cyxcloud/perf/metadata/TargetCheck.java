@@ -26,12 +26,15 @@ record TargetCheck(boolean met, String text) {
         if (!load.isFixedRate()) {
             return new TargetCheck(perSecond >= load.perSecondMin, text);
         }
+        String latencyTarget =
+                Double.isFinite(load.p99MsBelow)
+                        ? " (target under %.0f)".formatted(load.p99MsBelow)
+                        : "";
         return new TargetCheck(
                 perSecond >= ACHIEVED_RATE_MIN * load.perSecondMin
                         && p99Ms < load.p99MsBelow
                         && failed == 0,
-                "%s, p99 %.2f ms (target under %.0f), %d failed"
-                        .formatted(text, p99Ms, load.p99MsBelow, failed));
+                "%s, p99 %.2f ms%s, %d failed".formatted(text, p99Ms, latencyTarget, failed));
     }
 
     /** Checks how much {@link MetadataRound#cost} grows from a small key count to a large one. */

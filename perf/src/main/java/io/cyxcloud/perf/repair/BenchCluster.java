@@ -21,9 +21,10 @@ import io.cyxcloud.server.status.ClusterStatusReader;
 import io.cyxcloud.server.status.core.RedundancySummary;
 import io.cyxcloud.server.wiring.PlacedChunkDirectory;
 import io.cyxcloud.shardstore.client.ShardClient;
-import io.cyxcloud.tools.s3client.Credentials;
 
 import org.jspecify.annotations.Nullable;
+
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
 import java.io.IOException;
 import java.net.URI;
@@ -111,7 +112,8 @@ final class BenchCluster implements AutoCloseable {
     StoredObjects objects(int sizeBytes) {
         return new StoredObjects(
                 URI.create("http://127.0.0.1:" + cluster.ports().gateway()),
-                new Credentials(cluster.credentials().accessKey(), cluster.credentials().secret()),
+                AwsBasicCredentials.create(
+                        cluster.credentials().accessKey(), cluster.credentials().secret()),
                 sizeBytes);
     }
 

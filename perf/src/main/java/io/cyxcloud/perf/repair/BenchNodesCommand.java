@@ -4,10 +4,10 @@ import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.RecordRates;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.perf.measure.ByteSize;
 import io.cyxcloud.perf.measure.ProcessTable;
 import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.perf.s3.StoredObjects;
+import io.cyxcloud.server.config.ByteSize;
 import io.cyxcloud.server.process.DirectoryTree;
 
 import picocli.CommandLine.Command;
@@ -36,7 +36,7 @@ import java.util.concurrent.Future;
         mixinStandardHelpOptions = true,
         description = {
             "Run many storage nodes on this machine, each with its own store, port and"
-                + " certificate.",
+                    + " certificate.",
             "Measure their idle resource usage, then the recovery from losing a datacenter."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -122,7 +122,7 @@ public final class BenchNodesCommand implements Callable<Integer> {
         out().printf(
                         Locale.ROOT,
                         "idle, including the broker and all other roles: %.1f ms of CPU time per"
-                            + " second and %.1f MB of memory per node%n",
+                                + " second and %.1f MB of memory per node%n",
                         used * 1e3 / seconds / nodes,
                         residentBytes / 1e6 / nodes);
         printRates(cluster, Duration.ofSeconds(seconds));

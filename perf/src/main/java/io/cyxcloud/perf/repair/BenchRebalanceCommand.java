@@ -5,10 +5,10 @@ import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.perf.measure.ByteSize;
 import io.cyxcloud.perf.measure.OpenLoopLoad;
 import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.perf.s3.StoredObjects;
+import io.cyxcloud.server.config.ByteSize;
 import io.cyxcloud.server.process.DirectoryTree;
 
 import picocli.CommandLine.Command;
@@ -34,7 +34,7 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true,
         description = {
             "Add two empty nodes to a cluster on this machine. Measure GET latency with and"
-                + " without",
+                    + " without",
             "rebalancing, and how much of the rebalance budget the moves use."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -175,7 +175,7 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
                 .printf(
                         Locale.ROOT,
                         "%-8s %5.0f GETs/s, p50 %.1f ms, p99 %.1f ms, %d failed; a joining node"
-                            + " receives %.2f MB/s%n",
+                                + " receives %.2f MB/s%n",
                         phase,
                         result.perSecond(),
                         result.p50Ns() / 1e6,

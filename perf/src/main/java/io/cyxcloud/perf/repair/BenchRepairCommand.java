@@ -9,9 +9,9 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StorageClass;
-import io.cyxcloud.perf.measure.ByteSize;
 import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.perf.s3.StoredObjects;
+import io.cyxcloud.server.config.ByteSize;
 import io.cyxcloud.server.process.DirectoryTree;
 
 import picocli.CommandLine.Command;
@@ -39,7 +39,7 @@ import java.util.concurrent.Callable;
         mixinStandardHelpOptions = true,
         description = {
             "Measure how fast a cluster on this machine automatically repairs a lost node,"
-                + " compared",
+                    + " compared",
             "with only reading, decoding and writing the same shards."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -66,7 +66,7 @@ public final class BenchRepairCommand implements Callable<Integer> {
             paramLabel = "N",
             description =
                     "Number of rounds. Each loses two nodes, and the first is a warm-up. Default:"
-                        + " ${DEFAULT-VALUE}.")
+                            + " ${DEFAULT-VALUE}.")
     int rounds;
 
     @Option(
@@ -75,7 +75,7 @@ public final class BenchRepairCommand implements Callable<Integer> {
             paramLabel = "N",
             description =
                     "Chunks rebuilt concurrently in the direct baseline. Default:"
-                        + " ${DEFAULT-VALUE}.")
+                            + " ${DEFAULT-VALUE}.")
     int concurrency;
 
     @Override
@@ -193,7 +193,7 @@ public final class BenchRepairCommand implements Callable<Integer> {
         out.printf(
                 Locale.ROOT,
                 "round %d: automatic repair %d shards, %.1f MB/s; direct rebuild %d shards, %.1f"
-                    + " MB/s; %.0f %%%n",
+                        + " MB/s; %.0f %%%n",
                 round,
                 automatic.shards(),
                 automatic.megabytesPerSecond(),

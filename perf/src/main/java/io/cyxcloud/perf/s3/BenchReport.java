@@ -1,6 +1,8 @@
 package io.cyxcloud.perf.s3;
 
-import io.cyxcloud.perf.measure.LatencyHistogram;
+import io.cyxcloud.perf.measure.Latencies;
+
+import org.HdrHistogram.Histogram;
 
 import java.util.OptionalDouble;
 import java.util.SortedMap;
@@ -26,25 +28,25 @@ record BenchReport(
         boolean isComplete) {
     private static final double GIB = 1L << 30;
 
-    LatencyHistogram all() {
-        LatencyHistogram sum = new LatencyHistogram();
+    Histogram all() {
+        Histogram sum = Latencies.histogram();
         sum.add(tally.puts());
         sum.add(tally.gets());
         return sum;
     }
 
-    double operationsPerSecond(LatencyHistogram operations) {
-        return seconds <= 0 ? 0 : operations.count() / seconds;
+    double operationsPerSecond(Histogram operations) {
+        return seconds <= 0 ? 0 : operations.getTotalCount() / seconds;
     }
 
     /** Returns the throughput in 10^6 bytes per second. */
-    double megabytesPerSecond(LatencyHistogram operations) {
+    double megabytesPerSecond(Histogram operations) {
         return operationsPerSecond(operations) * plan.sizeBytes() / 1e6;
     }
 
     /** Returns the CPU seconds per GiB transferred, or empty if nothing was transferred. */
     OptionalDouble perGib(OptionalDouble cpuSeconds) {
-        double gib = all().count() * (double) plan.sizeBytes() / GIB;
+        double gib = all().getTotalCount() * (double) plan.sizeBytes() / GIB;
         return cpuSeconds.isPresent() && gib > 0
                 ? OptionalDouble.of(cpuSeconds.getAsDouble() / gib)
                 : OptionalDouble.empty();
@@ -52,7 +54,7 @@ record BenchReport(
 
     /** Returns the CPU seconds per 1,000 operations, or empty if there were none. */
     OptionalDouble perThousand(OptionalDouble cpuSeconds) {
-        long count = all().count();
+        long count = all().getTotalCount();
         return cpuSeconds.isPresent() && count > 0
                 ? OptionalDouble.of(cpuSeconds.getAsDouble() * 1_000 / count)
                 : OptionalDouble.empty();

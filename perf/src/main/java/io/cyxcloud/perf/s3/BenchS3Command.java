@@ -1,10 +1,8 @@
 package io.cyxcloud.perf.s3;
 
-import io.cyxcloud.perf.measure.ByteSize;
 import io.cyxcloud.perf.measure.ServerCpu;
 import io.cyxcloud.perf.measure.SizeConverter;
-import io.cyxcloud.tools.s3client.CredentialSource;
-import io.cyxcloud.tools.s3client.Credentials;
+import io.cyxcloud.server.config.ByteSize;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +13,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
+
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 import java.io.Console;
 import java.io.IOException;
@@ -64,7 +64,7 @@ public final class BenchS3Command implements Callable<Integer> {
             paramLabel = "SECRET",
             description =
                     "Secret key. Default: AWS_SECRET_ACCESS_KEY, or the development cluster's"
-                        + " secret.")
+                            + " secret.")
     @Nullable String secretKey;
 
     @Option(
@@ -73,7 +73,7 @@ public final class BenchS3Command implements Callable<Integer> {
             paramLabel = "DIR",
             description =
                     "Data directory of the development cluster whose credentials to use. Default:"
-                        + " ${DEFAULT-VALUE}.")
+                            + " ${DEFAULT-VALUE}.")
     Path data;
 
     @Option(
@@ -132,7 +132,7 @@ public final class BenchS3Command implements Callable<Integer> {
             paramLabel = "N",
             description =
                     "Number of objects for GETs to read. Default: half a GiB of objects, at most"
-                        + " 2,000.")
+                            + " 2,000.")
     @Nullable Integer objectCount;
 
     @Option(names = "--signed-payload", description = "Hash every body for its signature.")
@@ -158,7 +158,7 @@ public final class BenchS3Command implements Callable<Integer> {
             arity = "1..*",
             description =
                     "Server processes whose CPU time to measure, including their children. Default:"
-                        + " the local process that listens at the endpoint.")
+                            + " the local process that listens at the endpoint.")
     List<Long> serverPids = new ArrayList<>();
 
     @Option(names = "--keep", description = "Keep the bucket and objects after the run.")
@@ -184,13 +184,13 @@ public final class BenchS3Command implements Callable<Integer> {
         if (signPayload && unsignedPayload) {
             throw usageError("--signed-payload and --unsigned-payload are mutually exclusive");
         }
-        Credentials credentials =
+        AwsCredentials credentials =
                 CredentialSource.find(
                                 accessKey, secretKey, System.getenv(), data.resolve("credentials"))
                         .orElseThrow(() ->
                                 usageError(
                                         "no credentials: pass --access-key and --secret-key, or set"
-                                            + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"));
+                                                + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"));
         S3Bench bench;
         try {
             bench =

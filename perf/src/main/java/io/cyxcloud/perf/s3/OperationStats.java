@@ -1,6 +1,8 @@
 package io.cyxcloud.perf.s3;
 
-import io.cyxcloud.perf.measure.LatencyHistogram;
+import io.cyxcloud.perf.measure.Latencies;
+
+import org.HdrHistogram.Histogram;
 
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,12 +15,12 @@ final class OperationStats {
     /** Bounds memory if a server returns arbitrary error codes. */
     private static final int ERROR_KINDS_MAX = 32;
 
-    private final LatencyHistogram puts = new LatencyHistogram();
-    private final LatencyHistogram gets = new LatencyHistogram();
+    private final Histogram puts = Latencies.histogram();
+    private final Histogram gets = Latencies.histogram();
     private final SortedMap<String, Long> errors = new TreeMap<>();
 
     void success(boolean get, long durationNs) {
-        (get ? gets : puts).record(durationNs);
+        (get ? gets : puts).recordValue(durationNs);
     }
 
     void error(String kind) {
@@ -32,11 +34,11 @@ final class OperationStats {
         other.errors.forEach((kind, count) -> errors.merge(kind, count, Long::sum));
     }
 
-    LatencyHistogram puts() {
+    Histogram puts() {
         return puts;
     }
 
-    LatencyHistogram gets() {
+    Histogram gets() {
         return gets;
     }
 

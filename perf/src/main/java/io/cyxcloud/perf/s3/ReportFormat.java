@@ -3,8 +3,9 @@ package io.cyxcloud.perf.s3;
 import com.fasterxml.jackson.core.JsonProcessingException;
 
 import io.cyxcloud.events.json.Json;
-import io.cyxcloud.perf.measure.ByteSize;
-import io.cyxcloud.perf.measure.LatencyHistogram;
+import io.cyxcloud.server.config.ByteSize;
+
+import org.HdrHistogram.Histogram;
 
 import java.util.Formatter;
 import java.util.LinkedHashMap;
@@ -33,18 +34,18 @@ final class ReportFormat {
         text.format(
                 "%-6s %10s %10s %10s %9s %9s %9s %9s%n",
                 "", "ops", "ops/s", "MB/s", "p50 ms", "p95 ms", "p99 ms", "max ms");
-        for (Map.Entry<String, LatencyHistogram> verb : verbs(report).entrySet()) {
-            LatencyHistogram operations = verb.getValue();
+        for (Map.Entry<String, Histogram> verb : verbs(report).entrySet()) {
+            Histogram operations = verb.getValue();
             text.format(
                     "%-6s %10d %10.1f %10.1f %9.2f %9.2f %9.2f %9.2f%n",
                     verb.getKey(),
-                    operations.count(),
+                    operations.getTotalCount(),
                     report.operationsPerSecond(operations),
                     report.megabytesPerSecond(operations),
-                    operations.quantileNs(0.50) / NS_PER_MS,
-                    operations.quantileNs(0.95) / NS_PER_MS,
-                    operations.quantileNs(0.99) / NS_PER_MS,
-                    operations.maxNs() / NS_PER_MS);
+                    operations.getValueAtPercentile(50) / NS_PER_MS,
+                    operations.getValueAtPercentile(95) / NS_PER_MS,
+                    operations.getValueAtPercentile(99) / NS_PER_MS,
+                    operations.getMaxValue() / NS_PER_MS);
         }
         text.format("errors %s%n", report.errors().isEmpty() ? "none" : report.errors());
         text.format("client CPU %s%n", cpu(report, OptionalDouble.of(report.clientCpuSeconds())));
@@ -81,8 +82,8 @@ final class ReportFormat {
         }
     }
 
-    private static Map<String, LatencyHistogram> verbs(BenchReport report) {
-        Map<String, LatencyHistogram> verbs = new LinkedHashMap<>();
+    private static Map<String, Histogram> verbs(BenchReport report) {
+        Map<String, Histogram> verbs = new LinkedHashMap<>();
         switch (report.plan().mix()) {
             case PUT -> verbs.put("PUT", report.tally().puts());
             case GET -> verbs.put("GET", report.tally().gets());
@@ -95,16 +96,16 @@ final class ReportFormat {
         return verbs;
     }
 
-    private static Map<String, Object> verb(BenchReport report, LatencyHistogram operations) {
+    private static Map<String, Object> verb(BenchReport report, Histogram operations) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("operations", operations.count());
+        fields.put("operations", operations.getTotalCount());
         fields.put("operationsPerSecond", report.operationsPerSecond(operations));
         fields.put("megabytesPerSecond", report.megabytesPerSecond(operations));
-        fields.put("meanMs", operations.meanNs() / NS_PER_MS);
-        fields.put("p50Ms", operations.quantileNs(0.50) / NS_PER_MS);
-        fields.put("p95Ms", operations.quantileNs(0.95) / NS_PER_MS);
-        fields.put("p99Ms", operations.quantileNs(0.99) / NS_PER_MS);
-        fields.put("maxMs", operations.maxNs() / NS_PER_MS);
+        fields.put("meanMs", operations.getMean() / NS_PER_MS);
+        fields.put("p50Ms", operations.getValueAtPercentile(50) / NS_PER_MS);
+        fields.put("p95Ms", operations.getValueAtPercentile(95) / NS_PER_MS);
+        fields.put("p99Ms", operations.getValueAtPercentile(99) / NS_PER_MS);
+        fields.put("maxMs", operations.getMaxValue() / NS_PER_MS);
         return fields;
     }
 

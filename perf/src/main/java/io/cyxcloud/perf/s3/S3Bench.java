@@ -3,8 +3,8 @@ package io.cyxcloud.perf.s3;
 import com.sun.management.OperatingSystemMXBean;
 
 import io.cyxcloud.perf.measure.ServerCpu;
-import io.cyxcloud.tools.s3client.Credentials;
-import io.cyxcloud.tools.s3client.RequestSigner;
+
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -52,7 +52,7 @@ final class S3Bench {
      */
     S3Bench(
             BenchPlan plan,
-            Credentials credentials,
+            AwsCredentials credentials,
             String region,
             InstantSource clock,
             ServerCpu server,

@@ -2,8 +2,6 @@ package io.cyxcloud.perf.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cyxcloud.tools.s3client.RequestSigner;
-
 import org.jspecify.annotations.Nullable;
 
 import java.io.Closeable;

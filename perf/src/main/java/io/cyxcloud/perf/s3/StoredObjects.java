@@ -1,7 +1,6 @@
 package io.cyxcloud.perf.s3;
 
-import io.cyxcloud.tools.s3client.Credentials;
-import io.cyxcloud.tools.s3client.RequestSigner;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -27,7 +26,7 @@ public final class StoredObjects implements Closeable {
     private final Queue<S3Session> idle = new ConcurrentLinkedQueue<>();
     private long count;
 
-    public StoredObjects(URI endpoint, Credentials credentials, int sizeBytes) {
+    public StoredObjects(URI endpoint, AwsCredentials credentials, int sizeBytes) {
         this.endpoint = endpoint;
         this.signer = new RequestSigner(credentials, "us-east-1");
         this.payload = new Payload(sizeBytes, 1);

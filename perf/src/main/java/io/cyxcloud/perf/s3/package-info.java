@@ -1,4 +1,8 @@
-/** The S3 benchmark, with a client that uses little CPU time. */
+/**
+ * The S3 benchmark. It has its own HTTP client and signer in place of the AWS SDK, because it often
+ * shares its cores with the server that it measures. It sends prepared buffers, and never retries
+ * or computes checksums. Product code uses the SDK.
+ */
 @NullMarked
 package io.cyxcloud.perf.s3;
 

@@ -1,7 +1,7 @@
 package io.cyxcloud.perf.transport;
 
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.perf.measure.ByteSize;
+import io.cyxcloud.server.config.ByteSize;
 import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.shardstore.client.Transport;

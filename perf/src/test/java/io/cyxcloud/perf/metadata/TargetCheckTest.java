@@ -24,11 +24,16 @@ class TargetCheckTest {
 
     @Test
     void usesMedianRoundButCountsEveryFailure() {
-        MetadataRound good = round(4_999, 1.9, 0);
-        MetadataRound slow = round(4_999, 2, 0);
+        MetadataRound good = round(4_999, 9.9, 0);
+        MetadataRound slow = round(4_999, 10, 0);
         assertThat(met(MetadataLoad.LOOK_UPS, good, slow, good)).isTrue();
         assertThat(met(MetadataLoad.LOOK_UPS, slow, good, slow)).isFalse();
         assertThat(met(MetadataLoad.LOOK_UPS, good, good, round(5_000, 1, 1))).isFalse();
+    }
+
+    @Test
+    void commitsHaveNoLatencyTarget() {
+        assertThat(met(MetadataLoad.COMMITS, round(3_000, 500, 0))).isTrue();
     }
 
     @Test

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.cli.CommandProvider;
 import io.cyxcloud.perf.BenchProvider;
-import io.cyxcloud.tools.s3client.CredentialSource;
-import io.cyxcloud.tools.s3client.Credentials;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import picocli.CommandLine;
+
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -96,15 +96,15 @@ class BenchS3CommandTest {
             throws IOException {
         Path file = directory.resolve("credentials");
         assertThat(CredentialSource.find(null, null, Map.of(), file)).isEmpty();
-        Files.writeString(file, "# made\naws_access_key_id = A\naws_secret_access_key: b=c/d+e\n");
+        Files.writeString(file, "# made\naws_access_key_id = A\naws_secret_access_key = b=c/d+e\n");
         assertThat(CredentialSource.find(null, null, Map.of(), file))
-                .contains(new Credentials("A", "b=c/d+e"));
+                .contains(AwsBasicCredentials.create("A", "b=c/d+e"));
         Map<String, String> environment =
                 Map.of("AWS_ACCESS_KEY_ID", "E", "AWS_SECRET_ACCESS_KEY", "e");
         assertThat(CredentialSource.find(null, "half", environment, file))
-                .contains(new Credentials("E", "e"));
-        assertThat(CredentialSource.find("O", "o", environment, file))
-                .contains(new Credentials("O", "o"))
-                .hasValueSatisfying(found -> assertThat(found).hasToString("Credentials[O]"));
+                .contains(AwsBasicCredentials.create("E", "e"));
+        assertThat(CredentialSource.find("O", "hidden", environment, file))
+                .contains(AwsBasicCredentials.create("O", "hidden"))
+                .hasValueSatisfying(found -> assertThat(found.toString()).doesNotContain("hidden"));
     }
 }

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.perf.measure.ServerCpu;
-import io.cyxcloud.tools.s3client.Credentials;
-import io.cyxcloud.tools.s3client.RequestSigner;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -13,6 +11,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 class S3BenchTest {
-    private static final Credentials CREDENTIALS = new Credentials("key", "secret");
+    private static final AwsCredentials CREDENTIALS = AwsBasicCredentials.create("key", "secret");
     private final ServerCpu elsewhere = new ServerCpu(List.of(), "elsewhere");
     private FakeS3Server server;
 
@@ -44,9 +45,9 @@ class S3BenchTest {
         BenchReport report = bench(plan(sizeBytes, OperationMix.MIXED, false, true, false)).run();
         assertThat(report.errors()).isEmpty();
         assertThat(report.isComplete()).isTrue();
-        assertThat(report.tally().puts().count()).isPositive();
-        double reads = report.tally().gets().count();
-        assertThat(reads / report.all().count()).isBetween(0.6, 0.8);
+        assertThat(report.tally().puts().getTotalCount()).isPositive();
+        double reads = report.tally().gets().getTotalCount();
+        assertThat(reads / report.all().getTotalCount()).isBetween(0.6, 0.8);
         assertThat(report.seconds()).isBetween(1.0, 3.0);
         assertThat(server.objects).isEmpty();
         assertThat(server.buckets).isEmpty();
@@ -59,7 +60,7 @@ class S3BenchTest {
     void signsPayloadsAndKeepsObjects() throws Exception {
         BenchReport report = bench(plan(5_000, OperationMix.PUT, true, false, true)).run();
         assertThat(report.errors()).isEmpty();
-        assertThat(report.tally().gets().count()).isZero();
+        assertThat(report.tally().gets().getTotalCount()).isZero();
         assertThat(server.buckets).containsExactly("perf");
         assertThat(server.objects).isNotEmpty();
         for (byte[] stored : server.objects.values()) {
@@ -74,7 +75,7 @@ class S3BenchTest {
         server.chunks = true;
         BenchReport report = bench(plan(100_000, OperationMix.GET, false, true, false)).run();
         assertThat(report.errors()).isEmpty();
-        assertThat(report.tally().gets().count()).isPositive();
+        assertThat(report.tally().gets().getTotalCount()).isPositive();
     }
 
     @Test
@@ -82,7 +83,7 @@ class S3BenchTest {
         server.corrupts = true;
         BenchReport report = bench(plan(100_000, OperationMix.GET, false, true, false)).run();
         assertThat(report.errors()).containsOnlyKeys("wrong bytes");
-        assertThat(report.tally().gets().count()).isZero();
+        assertThat(report.tally().gets().getTotalCount()).isZero();
     }
 
     @Test
@@ -129,7 +130,7 @@ class S3BenchTest {
         BenchReport report = run.join();
         assertThat(report.isComplete()).isFalse();
         assertThat(report.errors()).isEmpty();
-        assertThat(report.tally().puts().count()).isPositive();
+        assertThat(report.tally().puts().getTotalCount()).isPositive();
         assertThat(server.objects).isEmpty();
     }
 

@@ -12,18 +12,18 @@ import io.cyxcloud.placement.replay.ReplayEnd;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.config.sections.PlacementSection;
 import io.cyxcloud.server.logcopy.Archive;
 import io.cyxcloud.server.logcopy.ArchiveDirectory;
 import io.cyxcloud.server.logcopy.LogExport;
 import io.cyxcloud.server.logcopy.core.ExportManifest;
 import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.server.roles.RoleKind;
-import io.cyxcloud.tools.s3client.Credentials;
-import io.cyxcloud.tools.s3client.S3Bucket;
 import io.cyxcloud.tools.salvage.DirectoryTarget;
 import io.cyxcloud.tools.salvage.Salvage;
 import io.cyxcloud.tools.salvage.Salvage.Selection;
+import io.cyxcloud.tools.transfer.S3Bucket;
+import io.cyxcloud.tools.transfer.S3Endpoint;
 
 import java.io.IOException;
 import java.net.URI;
@@ -198,7 +198,7 @@ public final class DisasterDrill {
         return new Replay(
                         BrokerLink.access(config.kafka()),
                         scratch.resolve("replayed-" + name),
-                        ProcessContext.garbageLimits(config),
+                        PlacementSection.garbage(config),
                         _ -> {})
                 .run(end);
     }
@@ -222,7 +222,8 @@ public final class DisasterDrill {
         return new S3Bucket(
                 URI.create("http://127.0.0.1:" + cluster.ports().gateway()),
                 "us-east-1",
-                new Credentials(cluster.credentials().accessKey(), cluster.credentials().secret()),
+                S3Endpoint.keyPair(
+                        cluster.credentials().accessKey(), cluster.credentials().secret()),
                 BUCKET);
     }
 

@@ -1,6 +1,6 @@
 package io.cyxcloud.cli.drill;
 
-import io.cyxcloud.tools.s3client.S3Bucket;
+import io.cyxcloud.tools.transfer.S3Bucket;
 
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.cyxcloud.cli.help;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -9,9 +10,10 @@ import picocli.CommandLine.Spec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 
-/** Writes man pages. */
+/** Writes man pages, whose sections are those of picocli's {@code --help} text. */
 @Command(
         name = "manual",
         description = "Write a man page for each command into a directory.",
@@ -34,12 +36,36 @@ public final class ManualCommand implements Callable<Integer> {
     }
 
     private void write(CommandSpec command) throws IOException {
-        ManPage page = new ManPage(command);
-        Files.writeString(directory.resolve(page.name() + ".1"), page.text());
+        Files.writeString(directory.resolve(command.qualifiedName("-") + ".1"), page(command));
         for (CommandLine subcommand : command.subcommands().values()) {
             if (!subcommand.getCommandSpec().usageMessage().hidden()) {
                 write(subcommand.getCommandSpec());
             }
         }
+    }
+
+    private static String page(CommandSpec command) {
+        String name = command.qualifiedName("-");
+        Help help = new Help(command, Help.defaultColorScheme(Help.Ansi.OFF));
+        String summary = help.description().strip().replaceAll("\\s+", " ");
+        return ".TH %s 1 \"\" CyxCloud CyxCloud\n.SH NAME\n%s \\- %s\n"
+                        .formatted(name.toUpperCase(Locale.ROOT), name, escape(summary))
+                + section("SYNOPSIS", help.synopsis(0))
+                + section("PARAMETERS", help.parameterList())
+                + section("OPTIONS", help.optionList())
+                + section("COMMANDS", help.commandList())
+                + section("NOTES", help.footer());
+    }
+
+    /** Keeps picocli's layout. The {@code \&} stops roff from reading a line as a request. */
+    private static String section(String title, String text) {
+        return text.isBlank()
+                ? ""
+                : ".SH %s\n.nf\n%s.fi\n"
+                        .formatted(title, escape(text).replaceAll("(?m)^", "\\\\&"));
+    }
+
+    private static String escape(String text) {
+        return text.replace("\\", "\\e").replace("-", "\\-");
     }
 }

@@ -41,10 +41,10 @@ public final class LogCommand {
             name = "export",
             description =
                     "Export the event log, continuing from the previous export to the same"
-                        + " location.",
+                            + " location.",
             footer = {
                 "Only topics with unlimited retention are exported. An interrupted export is safe:"
-                    + " the next run resumes it.",
+                        + " the next run resumes it.",
                 "Examples:",
                 "  cyxcloud log export --to /backup/log",
                 "  cyxcloud log export --to s3://backup/log --follow --every 10",
@@ -59,7 +59,7 @@ public final class LogCommand {
                             paramLabel = "LOCATION",
                             description =
                                     "Directory or s3://BUCKET/PREFIX. Each location holds the"
-                                        + " export of one log.")
+                                            + " export of one log.")
                     String location,
             @Option(names = "--follow", description = "Keep exporting new records until Ctrl-C.")
                     boolean follow,
@@ -105,7 +105,7 @@ public final class LogCommand {
             description = "Import an exported log into new, empty brokers.",
             footer = {
                 "Stop all other roles first. If an import is interrupted, start again with new"
-                    + " brokers.",
+                        + " brokers.",
                 "Example:",
                 "  cyxcloud log import --from /backup/log --bootstrap 10.0.0.21:9092"
             })
@@ -168,7 +168,7 @@ public final class LogCommand {
 
     /** Opens the archive at a location given on the command line. */
     public static Archive archive(String location) {
-        return ArchiveLocation.open(location, System.getenv());
+        return ArchiveLocation.open(location);
     }
 
     private void print(String line) {

@@ -7,7 +7,7 @@ import io.cyxcloud.placement.replay.Replay;
 import io.cyxcloud.placement.replay.ReplayEnd;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.config.sections.PlacementSection;
 import io.cyxcloud.server.error.OperatorException;
 
 import org.apache.kafka.common.errors.TimeoutException;
@@ -77,7 +77,7 @@ public final class ReplayCommand implements Callable<Integer> {
                 new Replay(
                         BrokerLink.access(config.kafka()),
                         into,
-                        ProcessContext.garbageLimits(config),
+                        PlacementSection.garbage(config),
                         progress -> report(err, progress));
         List<PartitionDigest> digests = run(replay, end);
         out.print(json ? DigestReport.json(digests) + "\n" : DigestReport.table(digests));

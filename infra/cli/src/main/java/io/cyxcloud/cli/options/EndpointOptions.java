@@ -4,8 +4,6 @@ import io.cyxcloud.cli.dev.DevPorts;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.roles.EmbeddedGateway;
-import io.cyxcloud.tools.s3client.CredentialSource;
-import io.cyxcloud.tools.s3client.Credentials;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 
 import org.jspecify.annotations.Nullable;
@@ -15,18 +13,14 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.file.Path;
-import java.util.Map;
 
 /** Options that select the S3 endpoint and the credentials for a command. */
 public final class EndpointOptions {
@@ -38,15 +32,15 @@ public final class EndpointOptions {
             paramLabel = "URL",
             description =
                     "S3 endpoint. Credentials come from the default AWS provider chain. Default:"
-                        + " AWS_ENDPOINT_URL, or the dev cluster in --data with its root key.")
+                            + " AWS_ENDPOINT_URL, or the dev cluster in --data with its root key.")
     private @Nullable String endpoint;
 
     @Option(
             names = "--direct",
             description =
                     "Bypass the gateways and connect to metadata and storage nodes directly, as"
-                        + " root. Requires a gateway configuration (--config) or a dev cluster"
-                        + " (--data).")
+                            + " root. Requires a gateway configuration (--config) or a dev cluster"
+                            + " (--data).")
     private boolean direct;
 
     @Mixin private BrokerOptions cluster = new BrokerOptions();
@@ -80,7 +74,7 @@ public final class EndpointOptions {
             return new S3Endpoint(
                     gateway.endpoint(),
                     gateway.region(),
-                    provider(root.accessKey(), root.secret()),
+                    S3Endpoint.keyPair(root.accessKey(), root.secret()),
                     gateway::close);
         } catch (IOException e) {
             throw new OperatorException("--direct: " + e.getMessage(), e);
@@ -121,18 +115,11 @@ public final class EndpointOptions {
                 .orElseThrow(() ->
                         new OperatorException(
                                 "no endpoint specified: set --endpoint or AWS_ENDPOINT_URL, or use"
-                                    + " --data for a dev cluster, or --direct"));
+                                        + " --data for a dev cluster, or --direct"));
     }
 
     private AwsCredentialsProvider rootKey() {
-        Path file = cluster.data().resolve("credentials");
-        Credentials found =
-                CredentialSource.find(null, null, Map.of(), file)
-                        .orElseThrow(() -> new OperatorException("no key pair found in " + file));
-        return provider(found.accessKey(), found.secretKey());
-    }
-
-    private static AwsCredentialsProvider provider(String accessKey, String secret) {
-        return StaticCredentialsProvider.create(AwsBasicCredentials.create(accessKey, secret));
+        RootCredentials root = RootCredentials.read(cluster.data().resolve("credentials"));
+        return S3Endpoint.keyPair(root.accessKey(), root.secret());
     }
 }

@@ -16,8 +16,8 @@ import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import io.cyxcloud.tools.archive.ArchiveBucket;
 import io.cyxcloud.tools.archive.LogImport;
-import io.cyxcloud.tools.s3client.Credentials;
-import io.cyxcloud.tools.s3client.S3Bucket;
+import io.cyxcloud.tools.transfer.S3Bucket;
+import io.cyxcloud.tools.transfer.S3Endpoint;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -51,7 +51,7 @@ class LogExportIT {
                 new S3Bucket(
                         cluster.endpoint(),
                         "us-east-1",
-                        new Credentials(root.accessKey(), root.secret()),
+                        S3Endpoint.keyPair(root.accessKey(), root.secret()),
                         BUCKET)) {
             bucket.create();
             Archive archive = new ArchiveBucket(bucket, "a b/");

@@ -5,7 +5,6 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.QueryEndpoint;
-import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.placement.client.RemoteMetadata;
 import io.cyxcloud.placement.client.StateCounts;
@@ -18,7 +17,6 @@ import io.cyxcloud.server.metrics.HealthChecks;
 import io.cyxcloud.server.metrics.MeterGroup;
 import io.cyxcloud.server.metrics.ProcessMonitor;
 import io.cyxcloud.server.process.StartupWatch;
-import io.cyxcloud.server.roles.PlacementRole;
 import io.cyxcloud.server.trace.Traces;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.kafka.EventLogHeartbeats;
@@ -226,11 +224,6 @@ public final class ProcessContext implements AutoCloseable {
     /** Connects a client for state counts, using the configured certificate. */
     public static StateCounts stateCounts(CyxConfig config, Duration deadline) {
         return StateCounts.connect(instances(config), TlsSection.files(config.tls()), deadline);
-    }
-
-    /** Returns the configured garbage collection limits. */
-    public static GarbageLimits garbageLimits(CyxConfig config) {
-        return PlacementRole.garbage(config);
     }
 
     /** Returns the query endpoints of the metadata instances. */

@@ -3,7 +3,6 @@ package io.cyxcloud.server.roles;
 import com.sun.management.OperatingSystemMXBean;
 
 import io.cyxcloud.placement.api.QueryEndpoint;
-import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.service.GroupConfig;
 import io.cyxcloud.placement.service.PlacementConfig;
@@ -11,6 +10,7 @@ import io.cyxcloud.placement.service.PlacementRules;
 import io.cyxcloud.placement.service.PlacementService;
 import io.cyxcloud.server.broker.RetentionBackstop;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.config.sections.PlacementSection;
 import io.cyxcloud.server.config.sections.RegionSection;
 import io.cyxcloud.server.config.sections.TlsSection;
 import io.cyxcloud.server.context.CloseableStack;
@@ -22,7 +22,7 @@ import io.cyxcloud.server.quarantine.QuarantineScanner;
 import java.lang.management.ManagementFactory;
 
 /** Starts a metadata (placement) instance. */
-public final class PlacementRole {
+final class PlacementRole {
 
     /**
      * The default cache takes 1/32 of memory. The rest is for the heap, the page cache and other
@@ -52,19 +52,6 @@ public final class PlacementRole {
                 .getTotalMemorySize();
     }
 
-    public static GarbageLimits garbage(CyxConfig config) {
-        long unplacedMs = config.placement().unplacedRetention().toMillis();
-        if (unplacedMs <= config.ingest().lease().toMillis()) {
-            throw new OperatorException(
-                    "placement.unplacedRetention: expected more than ingest.lease");
-        }
-        try {
-            return GarbageLimits.of(config.placement().horizon().toMillis(), unplacedMs);
-        } catch (IllegalArgumentException e) {
-            throw new OperatorException("placement: " + e.getMessage(), e);
-        }
-    }
-
     private static PlacementRules rules(CyxConfig config) {
         MembershipLimits membership =
                 switch (config.cluster().detection()) {
@@ -75,7 +62,7 @@ public final class PlacementRole {
                 membership.withDrains(
                         config.placement().drainMin().toMillis(),
                         RegionSection.classes(config.cluster())),
-                garbage(config),
+                PlacementSection.garbage(config),
                 config.placement().lifecycleDay().dividedBy(24));
     }
 

@@ -5,7 +5,6 @@ import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.metrics.ProcessMonitor;
-import io.cyxcloud.server.process.Precedence;
 import io.cyxcloud.server.process.StartupWatch;
 
 import org.slf4j.Logger;
@@ -110,17 +109,6 @@ public enum RoleKind {
      * @param onFailure receives the reason if the role stops unexpectedly
      */
     public AutoCloseable start(CyxConfig config, Consumer<String> onFailure) throws Exception {
-        if (this != BROKER && this != PLACEMENT && this != GATEWAY) {
-            return startAlone(config, onFailure);
-        }
-        var _ = Precedence.shortenTurns(); // Every request waits on these three roles.
-        AutoCloseable role = startAlone(config, onFailure);
-        Precedence.holdBackLongRunners();
-        return role;
-    }
-
-    private AutoCloseable startAlone(CyxConfig config, Consumer<String> onFailure)
-            throws Exception {
         StartupWatch startup = new StartupWatch(config.kafka().waitMax(), LOG::info);
         if (this == BROKER) {
             try (var _ = startup.reportRecovery(command())) {

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,15 +83,15 @@ class ConfigLoaderTest {
                 "gatway: {port: 1}      | gatway: unknown key, did you mean gateway?",
                 "gateway: {xyzzy: 1}    | gateway.xyzzy: unknown key, expected one of host, port",
                 "gateway: {port: abc}   | gateway.port: 'abc' is invalid, expected an integer,"
-                    + " 0..65535",
+                        + " 0..65535",
                 "gateway: {port: 70000} | gateway.port: '70000' is invalid, expected an integer,"
-                    + " 0..65535",
+                        + " 0..65535",
                 "gateway: {port: [1]}   | gateway.port: expected an integer",
                 "gateway: 7             | gateway: expected a section",
                 "kafka: {waitMax: 10}   | kafka.waitMax: '10' is invalid, expected a duration such"
-                    + " as",
+                        + " as",
                 "ingest: {chunkSize: -4} | ingest.chunkSize: '-4' is invalid, expected a size such"
-                    + " as",
+                        + " as",
                 "dev: {restart: maybe}  | dev.restart: 'maybe' is invalid, expected true or false",
                 "gateway: [             | line 1",
                 "just text              | expected sections"
@@ -143,6 +144,12 @@ class ConfigLoaderTest {
     void parsesSizes(String text, long bytes) {
         assertThat(ByteSize.parse(text).bytes()).isEqualTo(bytes);
         assertThat(ByteSize.parse(ByteSize.parse(text).toString()).bytes()).isEqualTo(bytes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-1", "MiB", "1 2", "1XB", "1e9"})
+    void rejectsInvalidSizes(String text) {
+        assertThatThrownBy(() -> ByteSize.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     private Path file(String yaml) throws IOException {

@@ -1,5 +1,11 @@
 package io.cyxcloud.testkit;
 
+import java.security.cert.CertificateFactory;
+
+import java.nio.file.Files;
+
+import java.io.InputStream;
+
 import io.cyxcloud.events.tls.TlsSnapshot;
 import io.cyxcloud.events.value.TlsFiles;
 
@@ -90,9 +96,12 @@ public final class TestAuthority {
         }
     }
 
-    /** Returns the serial number of the certificate that is now in the files. */
+    /** Returns the serial number of the certificate file. The key file is not read. */
     public static BigInteger serial(TlsFiles files) throws IOException {
-        return TlsSnapshot.read(files).certificate().getSerialNumber();
+        try (InputStream in = Files.newInputStream(files.certificate())) {
+var certificate = CertificateFactory.getInstance("X.509").generateCertificate(in);
+return ((X509Certificate) certificate).getSerialNumber();
+} catch (GeneralSecurityException e) { throw new IOException(files.certificate() + " is not a certificate", e); }
     }
 
     private TlsFiles issue(String role, String name, Duration validity) {

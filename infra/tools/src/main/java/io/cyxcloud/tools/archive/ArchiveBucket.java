@@ -1,7 +1,7 @@
 package io.cyxcloud.tools.archive;
 
 import io.cyxcloud.server.logcopy.Archive;
-import io.cyxcloud.tools.s3client.S3Bucket;
+import io.cyxcloud.tools.transfer.S3Bucket;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;

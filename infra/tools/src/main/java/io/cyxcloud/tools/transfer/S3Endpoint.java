@@ -9,12 +9,15 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 
 import org.jspecify.annotations.Nullable;
 
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.http.nio.netty.NettyNioAsyncHttpClient;
 import software.amazon.awssdk.http.nio.netty.SdkEventLoopGroup;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
+import software.amazon.awssdk.services.s3.S3AsyncClientBuilder;
 import software.amazon.awssdk.services.s3.model.Bucket;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
@@ -86,6 +89,25 @@ public final class S3Endpoint implements AutoCloseable {
             AwsCredentialsProvider credentials,
             Duration requestTimeout,
             Runnable onClose) {
+        this(endpoint, region, credentials, requestTimeout, onClose, S3Endpoint::useMultipart);
+    }
+
+    /** Creates a client with the given options in place of automatic multipart transfers. */
+    S3Endpoint(
+            URI endpoint,
+            String region,
+            AwsCredentialsProvider credentials,
+            Consumer<S3AsyncClientBuilder> options) {
+        this(endpoint, region, credentials, REQUEST_TIMEOUT, () -> {}, options);
+    }
+
+    private S3Endpoint(
+            URI endpoint,
+            String region,
+            AwsCredentialsProvider credentials,
+            Duration requestTimeout,
+            Runnable onClose,
+            Consumer<S3AsyncClientBuilder> options) {
         this.requestTimeout = requestTimeout;
         this.onClose = onClose;
         this.client =
@@ -99,11 +121,19 @@ public final class S3Endpoint implements AutoCloseable {
                         .region(Region.of(region))
                         .credentialsProvider(credentials)
                         .forcePathStyle(true)
-                        .multipartEnabled(true)
-                        .multipartConfiguration(parts ->
-                                parts.thresholdInBytes(2 * PART_BYTES)
-                                        .minimumPartSizeInBytes(PART_BYTES))
+                        .applyMutation(options)
                         .build();
+    }
+
+    private static void useMultipart(S3AsyncClientBuilder client) {
+        client.multipartEnabled(true)
+                .multipartConfiguration(parts ->
+                        parts.thresholdInBytes(2 * PART_BYTES).minimumPartSizeInBytes(PART_BYTES));
+    }
+
+    /** Returns a provider of one fixed key pair. */
+    public static AwsCredentialsProvider keyPair(String accessKey, String secret) {
+        return StaticCredentialsProvider.create(AwsBasicCredentials.create(accessKey, secret));
     }
 
     S3AsyncClient client() {
@@ -238,7 +268,7 @@ public final class S3Endpoint implements AutoCloseable {
         }
     }
 
-    private static String text(Throwable failure) {
+    static String text(Throwable failure) {
         return switch (failure) {
             case NoSuchKeyException _ -> "there is no such object";
             case S3Exception error -> text(error);

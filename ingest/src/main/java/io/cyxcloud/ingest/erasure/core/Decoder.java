@@ -1,5 +1,8 @@
 package io.cyxcloud.ingest.erasure.core;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+
 import io.cyxcloud.events.value.CodeFamily;
 
 import org.jspecify.annotations.Nullable;
@@ -12,10 +15,24 @@ import java.util.BitSet;
  * matrix is derived from the rows of the source and wanted shards, and is cached. Thread-safe.
  */
 final class Decoder {
+    /** Enough for all RS(10,4) patterns with up to three lost shards. */
+    static final int PATTERNS_MAX = 1024;
+
+    /** The memory limit for the tables of all cached patterns of one code. */
+    private static final long TABLES_BYTES_MAX = 8 << 20;
+
+    /** The largest table size of any kernel: two 64-byte tables per coefficient. */
+    private static final int COEFFICIENT_BYTES = 128;
+
+    /** The shards that are read and the shards that are computed from them. */
+    private record Pattern(BitSet sources, BitSet wanted) {}
+
     private final CodeFamily family;
     private final Matrix matrix;
     private final Coder coder;
-    private final DecodeCache cache;
+
+    /** A failed node causes the same few patterns repeatedly. */
+    private final Cache<Pattern, Multiplication> cache;
 
     /**
      * Creates a decoder.
@@ -27,7 +44,22 @@ final class Decoder {
         this.matrix = matrix;
         this.coder = coder;
         int k = matrix.columnCount();
-        this.cache = DecodeCache.of(k, matrix.rowCount() - k);
+        this.cache =
+                Caffeine.newBuilder()
+                        .maximumSize(patternsMax(k, matrix.rowCount() - k))
+                        .executor(Runnable::run)
+                        .build();
+    }
+
+    /**
+     * Returns the cache size for k data and m parity shards: k times m coefficients per pattern.
+     */
+    static int patternsMax(int k, int m) {
+        return Math.clamp(TABLES_BYTES_MAX / ((long) COEFFICIENT_BYTES * k * m), 1, PATTERNS_MAX);
+    }
+
+    long cachedPatternCount() {
+        return cache.estimatedSize();
     }
 
     /** Implements {@link ErasureCode#reconstruct}. */
@@ -52,9 +84,7 @@ final class Decoder {
         }
         long size = Shards.requireSameSize(inputs[0].byteSize(), inputs, outputs);
         Multiplication decoding =
-                cache.get(
-                        new DecodeCache.Pattern(sources, wantedSet),
-                        () -> decoding(sources, wanted));
+                cache.get(new Pattern(sources, wantedSet), _ -> decoding(sources, wanted));
         decoding.run(inputs, outputs, 0, size, false);
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.value.ReedSolomonFamily;
 import io.cyxcloud.ingest.erasure.Coders;
 import io.cyxcloud.testkit.Seeds;
 
@@ -22,7 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Random;
@@ -156,26 +156,26 @@ class ReedSolomonTest {
     }
 
     @Test
-    void decodeMatricesAreBounded() {
-        DecodeCache cache = new DecodeCache(3);
-        Multiplication nothing = (_, _, _, _, _) -> {};
-        int[] computed = new int[5];
-        for (int wanted : new int[] {0, 1, 2, 0, 3, 0, 1}) {
-            BitSet set = new BitSet();
-            set.set(wanted);
-            DecodeCache.Pattern pattern = new DecodeCache.Pattern(new BitSet(), set);
-            cache.get(
-                    pattern,
-                    () -> {
-                        computed[wanted]++;
-                        return nothing;
-                    });
-            assertThat(cache.size()).isLessThanOrEqualTo(3);
+    void decodeMatricesAreCachedAndBounded() {
+        assertThat(Decoder.patternsMax(10, 4)).isEqualTo(Decoder.PATTERNS_MAX);
+        assertThat(Decoder.patternsMax(128, 128)).isBetween(1, 8);
+        int patternsMax = Decoder.patternsMax(64, 64);
+        Decoder decoder =
+                new Decoder(
+                        new ReedSolomonFamily(64, 64), Matrix.vandermonde(128, 64), Coder.scalar());
+        for (int lost = 0; lost < patternsMax + 3; lost++) {
+            for (int repeat = 0; repeat < 2; repeat++) {
+                @Nullable MemorySegment[] shards = new MemorySegment[128];
+                for (int index = 0; index < shards.length; index++) {
+                    shards[index] = index == lost ? null : MemorySegment.ofArray(new byte[1]);
+                }
+                decoder.reconstruct(
+                        shards,
+                        new int[] {lost},
+                        new MemorySegment[] {MemorySegment.ofArray(new byte[1])});
+                assertThat(decoder.cachedPatternCount()).isEqualTo(Math.min(lost + 1, patternsMax));
+            }
         }
-        // Pattern 1 was least recently used when 3 was added, because 0 had been used again.
-        assertThat(computed).containsExactly(1, 2, 1, 1, 0);
-        assertThat(DecodeCache.of(10, 4).patternsMax()).isEqualTo(DecodeCache.PATTERNS_MAX);
-        assertThat(DecodeCache.of(128, 128).patternsMax()).isBetween(1, 8);
     }
 
     private int everyPattern(int k, int m, int size, Coder coder) {

@@ -1,6 +1,8 @@
 package io.cyxcloud.placement.client;
 
-import io.cyxcloud.events.memory.BoundedMaps;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+
 import io.cyxcloud.events.query.MetadataQuery.FindBucket;
 import io.cyxcloud.events.query.MetadataResponse.BucketResponse;
 import io.cyxcloud.events.state.BucketRow;
@@ -9,8 +11,6 @@ import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 
-import java.util.Collections;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -23,8 +23,8 @@ final class BucketDirectory {
 
     private final RetryingQueryClient client;
     private final boolean followsNames;
-    private final Map<String, BucketRow> byName = bounded();
-    private final Map<BucketId, BucketRow> byId = bounded();
+    private final Cache<String, BucketRow> byName = bounded();
+    private final Cache<BucketId, BucketRow> byId = bounded();
 
     BucketDirectory(RetryingQueryClient client) {
         this(client, true);
@@ -43,7 +43,7 @@ final class BucketDirectory {
     }
 
     Optional<BucketRow> resolve(String name, Deadline deadline) {
-        BucketRow cached = byName.get(name);
+        BucketRow cached = byName.getIfPresent(name);
         if (cached == null) {
             return find(name, deadline);
         }
@@ -55,7 +55,7 @@ final class BucketDirectory {
         Optional<BucketRow> row =
                 Optional.ofNullable(
                         client.query(new FindBucket(name), BucketResponse.class, deadline).row());
-        row.ifPresentOrElse(this::cache, () -> byName.remove(name));
+        row.ifPresentOrElse(this::cache, () -> byName.invalidate(name));
         return row;
     }
 
@@ -68,8 +68,8 @@ final class BucketDirectory {
      *     resolved it; a retry resolves it again
      */
     Optional<BucketRow> successor(BucketId bucket, Deadline deadline) {
-        BucketRow known = byId.get(bucket);
-        if (known == null && byId.size() >= BUCKETS_CACHED_MAX) {
+        BucketRow known = byId.getIfPresent(bucket);
+        if (known == null && byId.estimatedSize() >= BUCKETS_CACHED_MAX) {
             throw new MetadataUnavailableException(
                     "bucket " + bucket + " was evicted from the cache during the request; retry");
         }
@@ -86,10 +86,14 @@ final class BucketDirectory {
     }
 
     void invalidate(String name) {
-        byName.remove(name);
+        byName.invalidate(name);
     }
 
-    private static <K, V> Map<K, V> bounded() {
-        return Collections.synchronizedMap(BoundedMaps.lru(BUCKETS_CACHED_MAX));
+    /** Evicts on the calling thread, so that a cache that has ever evicted is seen to be full. */
+    private static <K> Cache<K, BucketRow> bounded() {
+        return Caffeine.newBuilder()
+                .maximumSize(BUCKETS_CACHED_MAX)
+                .executor(Runnable::run)
+                .build();
     }
 }

@@ -88,7 +88,10 @@ class BucketLimitsTest {
     @Test
     void aRecreatedBucketIsFoundAfterTheCacheOverflowed() {
         CreateBucket idle = create("idle", "alice", 0);
-        var _ = metadata.execute(idle);
+        // The cache chooses its victims, so a bucket that it never held stands for an evicted one.
+        try (Metadata other = client()) {
+            var _ = other.execute(idle);
+        }
         var _ = metadata.execute(create("busy", "alice", 0));
         for (int i = 0; i < BucketDirectory.BUCKETS_CACHED_MAX; i++) {
             var _ = metadata.execute(create("b" + i, "bob", 0));

@@ -1,5 +1,8 @@
 package io.cyxcloud.shardstore.node;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.value.Bytes;
@@ -19,6 +22,7 @@ import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
 
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +38,9 @@ import java.util.function.Supplier;
  * missing or corrupt also reports it to the event log.
  */
 final class DiskShardHandler implements ShardHandler, AutoCloseable {
+    private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
+    private static final int RECENT_REPORTS_MAX = 1024;
+
     private static final int BUSY_RETRY_MS = 50;
     private static final int CLOSE_WAIT_SECONDS = 10;
 
@@ -41,7 +48,10 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     private final NodeDisks disks;
     private final InstantSource clock;
     private final ThreadPoolExecutor readers;
-    private final ShardReportLimiter reportLimiter = new ShardReportLimiter();
+
+    /** Limits reports to one per shard and interval: a popular missing shard fails many reads. */
+    private final Cache<ShardId, Boolean> reported;
+
     private final LatencyWindow gatewayReads = new LatencyWindow();
     private final LongAdder gatewayReadBytes = new LongAdder();
 
@@ -49,6 +59,13 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
         this.self = self;
         this.disks = disks;
         this.clock = clock;
+        this.reported =
+                Caffeine.newBuilder()
+                        .maximumSize(RECENT_REPORTS_MAX)
+                        .expireAfterWrite(REPORT_INTERVAL)
+                        .ticker(() -> TimeUnit.MILLISECONDS.toNanos(clock.millis()))
+                        .executor(Runnable::run)
+                        .build();
         this.readers =
                 new ThreadPoolExecutor(
                         limits.readThreads(),
@@ -177,12 +194,12 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
         String reporter = from.toString();
         switch (failure.failure()) {
             case NOT_FOUND -> {
-                if (reportLimiter.admit(id, nowMs)) {
+                if (reported.asMap().putIfAbsent(id, true) == null) {
                     disks.publisher().report(new ShardMissing(id, self, reporter, nowMs));
                 }
             }
             case CORRUPT -> {
-                if (reportLimiter.admit(id, nowMs)) {
+                if (reported.asMap().putIfAbsent(id, true) == null) {
                     String detail = String.valueOf(failure.getMessage());
                     disks.publisher().report(new ShardCorrupt(id, self, reporter, detail, nowMs));
                 }

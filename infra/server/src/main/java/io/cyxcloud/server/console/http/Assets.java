@@ -1,24 +1,32 @@
 package io.cyxcloud.server.console.http;
 
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.ext.web.Router;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
- * The fixed set of pages, scripts and styles that the console serves from the class path.
- * Immutable.
+ * The fixed set of pages, scripts and styles that the console serves from the class path. Vert.x's
+ * static handler is not used: it would unpack the files to disk and expose the classes beside them.
  */
 final class Assets {
     private static final Map<String, String> TYPES =
-            Map.of("html", "text/html", "css", "text/css", "js", "text/javascript");
+            Map.of(
+                    "html",
+                    "text/html; charset=utf-8",
+                    "css",
+                    "text/css; charset=utf-8",
+                    "js",
+                    "text/javascript; charset=utf-8",
+                    "svg",
+                    "image/svg+xml");
 
-    private static final List<String> TEXTS =
+    private static final List<String> FILES =
             List.of(
                     "index.html",
                     "console.css",
@@ -29,31 +37,32 @@ final class Assets {
                     "plot.js",
                     "events.js",
                     "objects.js",
-                    "users.js");
+                    "users.js",
+                    "icon.svg");
 
-    /** A static file and its content type. */
-    record Asset(String type, Buffer bytes) {}
+    private Assets() {}
 
-    private final Map<String, Asset> byPath = new LinkedHashMap<>();
-
-    Assets() {
-        for (String name : TEXTS) {
-            String type = TYPES.get(name.substring(name.indexOf('.') + 1));
-            add(name, type + "; charset=utf-8");
+    /** Adds a GET and HEAD route for each file. */
+    static void addRoutes(Router router) {
+        for (String name : FILES) {
+            add(router, "/" + name, name);
         }
-        add("icon.svg", "image/svg+xml");
-        Asset index = byPath.get("/index.html");
-        if (index != null) {
-            byPath.put("/", index);
-        }
+        add(router, "/", "index.html");
     }
 
-    private void add(String name, String type) {
-        byPath.put("/" + name, new Asset(type, Buffer.buffer(read(name))));
-    }
-
-    Optional<Asset> at(String path) {
-        return Optional.ofNullable(byPath.get(path));
+    private static void add(Router router, String path, String name) {
+        Buffer bytes = Buffer.buffer(read(name));
+        String type = TYPES.get(name.substring(name.indexOf('.') + 1));
+        router.route(path)
+                .method(HttpMethod.GET)
+                .method(HttpMethod.HEAD)
+                .handler(call -> {
+                    var _ =
+                            call.response()
+                                    .putHeader("Content-Type", type)
+                                    .putHeader("Content-Length", String.valueOf(bytes.length()))
+                                    .end(bytes); // Vert.x omits the body for HEAD.
+                });
     }
 
     private static byte[] read(String name) {

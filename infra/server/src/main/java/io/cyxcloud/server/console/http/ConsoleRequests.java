@@ -7,16 +7,17 @@ import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.server.console.ConsoleApi;
 import io.cyxcloud.server.console.core.ConsoleAccessLevel;
-import io.cyxcloud.server.console.core.EventFilter;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.Cookie;
 import io.vertx.core.http.CookieSameSite;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.BodyHandler;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,23 +25,36 @@ import org.slf4j.LoggerFactory;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * Routes console requests. Assets and sign-in are handled on the event loop, and API queries on a
+ * The console's routes. Assets and sign-in are handled on the event loop, and API queries on a
  * bounded number of virtual threads. Everything except assets and sign-in requires a session.
  */
 final class ConsoleRequests implements Handler<HttpServerRequest> {
-    static final String COOKIE = "cyx-session";
-
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleRequests.class);
+    private static final String COOKIE = "cyx-session";
     private static final String API = "/api";
     private static final String SESSION = "/api/session";
-    private static final String EVENTS = "/api/events";
     private static final Set<String> HEALTH_PATHS =
             Set.of("/api/status", "/api/series", "/api/history");
+
+    /** Messages for the errors that the router itself raises, by HTTP status. */
+    private static final Map<Integer, String> ROUTING_ERRORS =
+            Map.of(
+                    400,
+                    "malformed request",
+                    404,
+                    "not found",
+                    405,
+                    "this method is not allowed for this path",
+                    413,
+                    "request body is too large");
 
     /** Allows only resources from this server, and no inline scripts or styles. */
     private static final String CONTENT_SECURITY_POLICY =
@@ -51,16 +65,32 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
     private final Vertx vertx;
     private final ConsoleApi api;
     private final SignIn signIn;
-    private final Assets assets;
+    private final Router router;
     private final Semaphore requestPermits = new Semaphore(ConsoleLimits.REQUESTS_IN_FLIGHT_MAX);
 
-    ConsoleRequests(Vertx vertx, ConsoleApi api, SignIn signIn, Assets assets) {
+    ConsoleRequests(Vertx vertx, ConsoleApi api, SignIn signIn) {
         this.vertx = vertx;
         this.api = api;
         this.signIn = signIn;
-        this.assets = assets;
+        this.router = Router.router(vertx);
+        Assets.addRoutes(router);
+        router.post(SESSION).handler(ConsoleRequests::requireJson);
+        router.post(SESSION)
+                .handler(
+                        BodyHandler.create(/* handleFileUploads= */ false)
+                                .setBodyLimit(ConsoleLimits.BODY_BYTES_MAX))
+                .handler(this::attemptSignIn);
+        router.delete(SESSION).handler(this::signOut);
+        router.get(SESSION).handler(this::describeSession);
+        router.get(API + "/*").handler(this::authorize);
+        router.get(API + "/events").handler(this::events);
+        router.get(API + "/*").handler(this::query);
+        ROUTING_ERRORS.forEach((status, reason) ->
+                router.errorHandler(status, call -> fail(call, status, reason)));
+        router.errorHandler(500, ConsoleRequests::respondToException);
     }
 
+    /** Sets the security headers before routing, so that the router's own errors have them too. */
     @Override
     public void handle(HttpServerRequest request) {
         request.response()
@@ -69,218 +99,104 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
                 .putHeader("Referrer-Policy", "no-referrer")
                 .putHeader("Cross-Origin-Resource-Policy", "same-origin")
                 .putHeader("Cache-Control", "no-store");
-        String path = request.path();
-        ConsoleAccessLevel accessLevel =
-                accessLevel(request)
-                        .orElse(null); // Read once, because the session may expire at any time.
-        if (path == null || !path.startsWith(API + "/")) {
-            asset(request, path == null ? "" : path);
-        } else if (path.equals(SESSION)) {
-            session(request);
-        } else if (!request.method().equals(HttpMethod.GET)) {
-            fail(request, 405, "only GET is allowed");
-        } else if (accessLevel == null) {
-            fail(request, 401, "sign in first");
-        } else if (accessLevel == ConsoleAccessLevel.HEALTH && !HEALTH_PATHS.contains(path)) {
-            fail(request, 403, "this key pair can only view cluster health");
-        } else if (!requestPermits.tryAcquire()) {
-            fail(request, 503, "too many concurrent requests");
-        } else {
-            Context context = vertx.getOrCreateContext();
-            Map<String, String> parameters = parameters(request);
-            Thread.ofVirtual()
-                    .name("console-request")
-                    .start(() -> {
-                        try {
-                            if (path.equals(EVENTS)) {
-                                EventFilter filter = api.filter(parameters);
-                                context.runOnContext(_ -> stream(context, request, filter));
-                            } else {
-                                respond(context, request, path.substring(API.length()), parameters);
-                            }
-                        } catch (RuntimeException e) {
-                            respondWithError(context, request, e);
-                        } finally {
-                            requestPermits.release();
-                        }
-                    });
-        }
+
+        router.handle(request);
     }
 
-    private void respond(
-            Context context,
-            HttpServerRequest request,
-            String path,
-            Map<String, String> parameters) {
-        Optional<JsonNode> found = api.query(path, parameters);
-        String text = found.map(JsonNode::toString).orElse("");
-        context.runOnContext(_ -> {
-            if (found.isPresent()) {
-                json(request, 200, text);
-            } else {
-                fail(request, 404, "not found");
-            }
-        });
-    }
-
-    private static void respondWithError(
-            Context context, HttpServerRequest request, RuntimeException e) {
-        int status;
-        String reason;
-        switch (e) {
-            case IllegalArgumentException invalid -> {
-                status = 400;
-                reason = String.valueOf(invalid.getMessage());
-            }
-            case MetadataUnavailableException unavailable -> {
-                status = 503;
-                reason = "metadata is unavailable: " + unavailable.getMessage();
-            }
-            case LogUnavailableException unavailable -> {
-                status = 503;
-                reason = "the event log is unavailable: " + unavailable.getMessage();
-            }
-            default -> {
-                LOG.error("{} failed", request.path(), e);
-                status = 500;
-                reason = "internal error; see the console's log for details";
-            }
-        }
-        context.runOnContext(_ -> fail(request, status, reason));
-    }
-
-    private void asset(HttpServerRequest request, String path) {
-        Optional<Assets.Asset> asset = assets.at(path);
-        boolean read =
-                request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
-        if (asset.isEmpty()) {
-            fail(request, 404, "not found");
-        } else if (!read) {
-            fail(request, 405, "only GET is allowed");
-        } else {
-            Buffer bytes = asset.get().bytes();
-            HttpServerResponse response =
-                    request.response()
-                            .putHeader("Content-Type", asset.get().type())
-                            .putHeader("Content-Length", String.valueOf(bytes.length()));
-            var _ = request.method().equals(HttpMethod.HEAD) ? response.end() : response.end(bytes);
-        }
-    }
-
-    private void session(HttpServerRequest request) {
-        switch (request.method().name()) {
-            case "GET" -> {
-                ConsoleAccessLevel accessLevel = accessLevel(request).orElse(null);
-                if (accessLevel == null) {
-                    fail(request, 401, "sign in first");
-                } else {
-                    String shown = accessLevel.name().toLowerCase(Locale.ROOT);
-                    json(request, 200, "{\"shown\":\"%s\"}".formatted(shown));
-                }
-            }
-            case "POST" -> readSignIn(request);
-            case "DELETE" -> {
-                Cookie cookie = request.getCookie(COOKIE);
-                if (cookie != null) {
-                    signIn.end(cookie.getValue());
-                }
-                setCookie(request, "", 0);
-                var _ = request.response().setStatusCode(204).end();
-            }
-            default -> fail(request, 405, "only GET, POST and DELETE are allowed");
-        }
-    }
-
-    private void readSignIn(HttpServerRequest request) {
-        String type = request.getHeader("Content-Type");
+    /** Protects against CSRF: a cross-site form cannot send this content type. */
+    private static void requireJson(RoutingContext call) {
+        String type = call.request().getHeader("Content-Type");
         if (type == null || !type.startsWith("application/json")) {
-            fail(
-                    request,
-                    415,
-                    "expected JSON"); // CSRF protection: a cross-site form cannot send this content
-                                      // type.
-            return;
+            fail(call, 415, "expected JSON");
+        } else {
+            call.next();
         }
-        Buffer body = Buffer.buffer();
-        request.handler(piece -> {
-            if (body.length() <= ConsoleLimits.BODY_BYTES_MAX) {
-                body.appendBuffer(piece);
-            }
-        });
-        request.endHandler(_ -> {
-            if (body.length() > ConsoleLimits.BODY_BYTES_MAX) {
-                fail(request, 413, "request body is too large");
-            } else {
-                attemptSignIn(request, body.getBytes());
-            }
-        });
     }
 
-    private void attemptSignIn(HttpServerRequest request, byte[] body) {
-        String address = request.remoteAddress().hostAddress();
+    private void attemptSignIn(RoutingContext call) {
+        String address = call.request().remoteAddress().hostAddress();
+        byte[] body = Objects.requireNonNullElse(call.body().buffer(), Buffer.buffer()).getBytes();
         switch (signIn.attempt(address == null ? "" : address, body)) {
-            case SignIn.Outcome.SignedIn(String token) -> {
-                setCookie(request, token, ConsoleLimits.SESSION_MS / 1_000);
-                var _ = request.response().setStatusCode(204).end();
-            }
+            case SignIn.Outcome.SignedIn(String token) ->
+                    respondWithCookie(call, token, ConsoleLimits.SESSION_MS / 1_000);
             case SignIn.Outcome.Rejected() ->
-                    fail(request, 403, "this key pair is not allowed to sign in");
+                    fail(call, 403, "this key pair is not allowed to sign in");
             case SignIn.Outcome.RateLimited() -> {
-                request.response().putHeader("Retry-After", "60");
-                fail(request, 429, "too many attempts: wait a minute");
+                call.response().putHeader("Retry-After", "60");
+                fail(call, 429, "too many attempts: wait a minute");
             }
-            case SignIn.Outcome.Malformed() -> fail(request, 400, "expected a key pair in JSON");
+            case SignIn.Outcome.Malformed() -> fail(call, 400, "expected a key pair in JSON");
         }
     }
 
-    private static void setCookie(HttpServerRequest request, String token, long seconds) {
-        request.response()
-                .addCookie(
-                        Cookie.cookie(COOKIE, token)
-                                .setHttpOnly(true)
-                                .setSameSite(CookieSameSite.STRICT)
-                                .setPath("/")
-                                .setMaxAge(seconds));
+    private void signOut(RoutingContext call) {
+        token(call).ifPresent(signIn::end);
+        respondWithCookie(call, "", 0);
     }
 
-    private void stream(Context context, HttpServerRequest request, EventFilter filter) {
-        HttpServerResponse response = request.response();
-        if (response.closed()) {
-            return;
+    private void describeSession(RoutingContext call) {
+        accessLevel(call)
+                .map(level -> level.name().toLowerCase(Locale.ROOT))
+                .ifPresentOrElse(
+                        level -> json(call, 200, "{\"shown\":\"%s\"}".formatted(level)),
+                        () -> fail(call, 401, "sign in first"));
+    }
+
+    /** Checks the normalized path, which is also the one that is routed and queried. */
+    private void authorize(RoutingContext call) {
+        ConsoleAccessLevel level = accessLevel(call).orElse(null);
+        if (level == null) {
+            fail(call, 401, "sign in first");
+        } else if (level == ConsoleAccessLevel.HEALTH
+                && !HEALTH_PATHS.contains(call.normalizedPath())) {
+            fail(call, 403, "this key pair can only view cluster health");
+        } else {
+            call.next();
         }
+    }
+
+    private void query(RoutingContext call) {
+        String path = call.normalizedPath().substring(API.length());
+        Map<String, String> parameters = parameters(call);
+        offload(
+                call,
+                () -> api.query(path, parameters).map(JsonNode::toString),
+                found ->
+                        found.ifPresentOrElse(text -> json(call, 200, text), () -> call.fail(404)));
+    }
+
+    private void events(RoutingContext call) {
+        Map<String, String> parameters = parameters(call);
+        HttpServerResponse response = call.response();
         // Set the headers first, because an event may arrive before the subscription call returns.
         response.setChunked(true).putHeader("Content-Type", "text/event-stream");
         EventWriter writer =
-                new EventWriter(context, response, ConsoleLimits.EVENTS_PENDING_MAX, this::remove);
-        Thread.ofVirtual()
-                .name("console-events")
-                .start(() -> {
-                    boolean added;
-                    try {
-                        added = api.subscribe(writer, filter); // May block while it opens a feed.
-                    } catch (RuntimeException e) {
-                        respondWithError(context, request, e);
-                        return;
+                new EventWriter(
+                        vertx.getOrCreateContext(),
+                        response,
+                        ConsoleLimits.EVENTS_PENDING_MAX,
+                        this::remove);
+        offload(
+                call,
+                () -> api.subscribe(writer, api.filter(parameters)),
+                added -> {
+                    if (!added) {
+                        fail(call, 503, "too many event streams");
+                    } else if (response.closed()) {
+                        remove(writer);
+                    } else {
+                        begin(call, writer);
                     }
-                    context.runOnContext(_ -> {
-                        if (!added) {
-                            fail(request, 503, "too many event streams");
-                        } else if (response.closed()) {
-                            remove(writer);
-                        } else {
-                            begin(request, writer);
-                        }
-                    });
                 });
     }
 
-    private void begin(HttpServerRequest request, EventWriter writer) {
-        HttpServerResponse response = request.response();
+    private void begin(RoutingContext call, EventWriter writer) {
+        HttpServerResponse response = call.response();
         long timer =
                 vertx.setPeriodic(
                         ConsoleLimits.STREAM_KEEPALIVE_MS,
                         _ -> {
-                            if (accessLevel(request).isPresent()) {
+                            if (accessLevel(call).isPresent()) {
                                 writer.keepAlive();
                             } else {
                                 writer.onEnd(); // The session has expired.
@@ -298,19 +214,67 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
         var _ = Thread.ofVirtual().name("console-events").start(() -> api.unsubscribe(writer));
     }
 
-    private Optional<ConsoleAccessLevel> accessLevel(HttpServerRequest request) {
-        Cookie cookie = request.getCookie(COOKIE);
-        return cookie == null ? Optional.empty() : signIn.accessLevel(cookie.getValue());
+    /** Runs blocking work on a virtual thread, and passes its result to the event loop. */
+    private <T> void offload(RoutingContext call, Supplier<T> work, Consumer<T> respond) {
+        if (!requestPermits.tryAcquire()) {
+            fail(call, 503, "too many concurrent requests");
+            return;
+        }
+        Context context = vertx.getOrCreateContext();
+        Thread.ofVirtual()
+                .name("console-request")
+                .start(() -> {
+                    try {
+                        T result = work.get();
+                        context.runOnContext(_ -> respond.accept(result));
+                    } catch (RuntimeException e) {
+                        context.runOnContext(_ -> call.fail(500, e));
+                    } finally {
+                        requestPermits.release();
+                    }
+                });
     }
 
-    private static Map<String, String> parameters(HttpServerRequest request) {
+    private static void respondToException(RoutingContext call) {
+        switch (call.failure()) {
+            case IllegalArgumentException e -> fail(call, 400, String.valueOf(e.getMessage()));
+            case MetadataUnavailableException e ->
+                    fail(call, 503, "metadata is unavailable: " + e.getMessage());
+            case LogUnavailableException e ->
+                    fail(call, 503, "the event log is unavailable: " + e.getMessage());
+            case null, default -> {
+                LOG.error("{} failed", call.request().path(), call.failure());
+                fail(call, 500, "internal error; see the console's log for details");
+            }
+        }
+    }
+
+    private Optional<ConsoleAccessLevel> accessLevel(RoutingContext call) {
+        return token(call).flatMap(signIn::accessLevel);
+    }
+
+    private static Optional<String> token(RoutingContext call) {
+        return Optional.ofNullable(call.request().getCookie(COOKIE)).map(Cookie::getValue);
+    }
+
+    private static Map<String, String> parameters(RoutingContext call) {
         Map<String, String> parameters = new HashMap<>();
-        request.params().forEach((name, value) -> parameters.putIfAbsent(name, value));
+        call.queryParams().forEach((name, value) -> parameters.putIfAbsent(name, value));
         return parameters;
     }
 
-    private static void json(HttpServerRequest request, int status, String text) {
-        HttpServerResponse response = request.response();
+    private static void respondWithCookie(RoutingContext call, String token, long seconds) {
+        Cookie cookie =
+                Cookie.cookie(COOKIE, token)
+                        .setHttpOnly(true)
+                        .setSameSite(CookieSameSite.STRICT)
+                        .setPath("/")
+                        .setMaxAge(seconds);
+        var _ = call.response().addCookie(cookie).setStatusCode(204).end();
+    }
+
+    private static void json(RoutingContext call, int status, String text) {
+        HttpServerResponse response = call.response();
         if (!response.ended() && !response.closed()) {
             var _ =
                     response.setStatusCode(status)
@@ -319,10 +283,7 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
         }
     }
 
-    private static void fail(HttpServerRequest request, int status, String reason) {
-        json(
-                request,
-                status,
-                JsonNodeFactory.instance.objectNode().put("error", reason).toString());
+    private static void fail(RoutingContext call, int status, String reason) {
+        json(call, status, JsonNodeFactory.instance.objectNode().put("error", reason).toString());
     }
 }

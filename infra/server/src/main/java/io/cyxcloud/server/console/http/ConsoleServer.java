@@ -79,8 +79,7 @@ public final class ConsoleServer implements AutoCloseable {
             throws InterruptedException {
         Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setWorkerPoolSize(1));
         ConsoleRequests requests =
-                new ConsoleRequests(
-                        vertx, api, new SignIn(keyPairs, Clock.systemUTC()), new Assets());
+                new ConsoleRequests(vertx, api, new SignIn(keyPairs, Clock.systemUTC()));
         ConsoleServer server = new ConsoleServer(vertx, host, port, requests);
         LOG.info("console on {}:{}", host, server.port());
         return server;

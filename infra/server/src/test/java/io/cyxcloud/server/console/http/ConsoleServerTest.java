@@ -157,6 +157,47 @@ class ConsoleServerTest {
     }
 
     @Test
+    void pathSpellingDoesNotBypassAuthorization() throws Exception {
+        String health = cookie("NURSE", "watches");
+        for (String path :
+                List.of(
+                        "/api/status/../events",
+                        "/x/../api/events",
+                        "/api//events",
+                        "/%61pi/events",
+                        "/api/events/",
+                        "/api/session/../users")) {
+            assertThat(get(path, "").statusCode()).as(path).isEqualTo(401);
+            assertThat(get(path, health).statusCode()).as(path).isEqualTo(403);
+        }
+    }
+
+    @Test
+    void routingErrorsAreJsonWithSecurityHeaders() throws Exception {
+        Map<Integer, HttpResponse<String>> errors =
+                Map.of(
+                        404,
+                        get("/no", ""),
+                        405,
+                        send(request("/app.js", "").DELETE()),
+                        413,
+                        post("x".repeat(3_000), "application/json"));
+        errors.forEach((status, response) -> {
+            assertThat(response.statusCode()).isEqualTo(status);
+            assertThat(response.body()).startsWith("{\"error\":");
+            assertThat(response.headers().firstValue("Content-Security-Policy")).isPresent();
+        });
+    }
+
+    @Test
+    void headReturnsTheLengthWithoutTheBody() throws Exception {
+        HttpResponse<String> head = send(request("/app.js", "").HEAD());
+        assertThat(head.body()).isEmpty();
+        assertThat(head.headers().firstValueAsLong("Content-Length"))
+                .hasValue(get("/app.js", "").body().getBytes(StandardCharsets.UTF_8).length);
+    }
+
+    @Test
     void rejectsAndRateLimitsWrongKeyPairs() throws Exception {
         assertThat(signIn("KEY", "Secret").statusCode()).isEqualTo(403);
         for (int i = 1; i < ConsoleLimits.FAILURES_MAX; i++) {

@@ -17,7 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-class ManPageTest {
+class ManualCommandTest {
     @Test
     void everyCommandHasAPage(@TempDir Path directory) throws Exception {
         assertThat(run("manual", directory.toString())).isEmpty();
@@ -51,11 +51,11 @@ class ManPageTest {
     }
 
     private static String run(String... arguments) {
-        StringWriter said = new StringWriter();
+        StringWriter output = new StringWriter();
         CommandLine line = CyxCloud.commandLine();
-        line.setOut(new PrintWriter(said, true));
-        line.setErr(new PrintWriter(said, true));
-        assertThat(line.execute(arguments)).as("%s", said).isZero();
-        return said.toString();
+        line.setOut(new PrintWriter(output, true));
+        line.setErr(new PrintWriter(output, true));
+        assertThat(line.execute(arguments)).as("%s", output).isZero();
+        return output.toString();
     }
 }

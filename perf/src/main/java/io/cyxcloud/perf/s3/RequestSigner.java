@@ -1,8 +1,10 @@
-package io.cyxcloud.tools.s3client;
+package io.cyxcloud.perf.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.jspecify.annotations.Nullable;
+
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -21,31 +23,31 @@ import javax.crypto.spec.SecretKeySpec;
  * AWS Signature Version 4 in the Authorization header, for the service "s3". Immutable but for the
  * day's key, which any thread may recompute; thread-safe.
  */
-public final class RequestSigner {
+final class RequestSigner {
     /** The payload hash of a body that is not hashed. */
-    public static final String UNSIGNED_PAYLOAD = "UNSIGNED-PAYLOAD";
+    static final String UNSIGNED_PAYLOAD = "UNSIGNED-PAYLOAD";
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
     private record DayKey(String day, SecretKeySpec key) {}
 
-    private final Credentials credentials;
+    private final AwsCredentials credentials;
     private final String region;
     private volatile @Nullable DayKey dayKey;
 
-    public RequestSigner(Credentials credentials, String region) {
+    RequestSigner(AwsCredentials credentials, String region) {
         this.credentials = credentials;
         this.region = region;
     }
 
     /** The form of the x-amz-date header. */
-    public static String timestamp(Instant at) {
+    static String timestamp(Instant at) {
         return TIME.format(at);
     }
 
     /** Hex SHA-256. */
-    public static String sha256(byte[] content) {
+    static String sha256(byte[] content) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
         } catch (GeneralSecurityException e) {
@@ -61,7 +63,7 @@ public final class RequestSigner {
      * @param headers the headers to sign by lower-case name, with host and x-amz-date
      * @param payloadHash hex SHA-256 of the body or {@link #UNSIGNED_PAYLOAD}
      */
-    public String authorization(
+    String authorization(
             String method,
             String path,
             String query,
@@ -89,7 +91,7 @@ public final class RequestSigner {
                         + "\n"
                         + sha256(canonical.toString().getBytes(UTF_8));
         return "AWS4-HMAC-SHA256 Credential="
-                + credentials.accessKey()
+                + credentials.accessKeyId()
                 + "/"
                 + scope
                 + ",SignedHeaders="
@@ -108,7 +110,7 @@ public final class RequestSigner {
     }
 
     private DayKey dayKeyOf(String day) {
-        byte[] key = hmac(key(("AWS4" + credentials.secretKey()).getBytes(UTF_8)), day);
+        byte[] key = hmac(key(("AWS4" + credentials.secretAccessKey()).getBytes(UTF_8)), day);
         for (String step : List.of(region, "s3", "aws4_request")) {
             key = hmac(key(key), step);
         }

@@ -1,10 +1,12 @@
-package io.cyxcloud.tools.s3client;
+package io.cyxcloud.perf.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import org.junit.jupiter.api.Test;
+
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
 import java.time.Instant;
 import java.util.Map;
@@ -17,7 +19,7 @@ class RequestSignerTest {
     private static final String EMPTY = RequestSigner.sha256(new byte[0]);
     private final RequestSigner signer =
             new RequestSigner(
-                    new Credentials(
+                    AwsBasicCredentials.create(
                             "AKIAIOSFODNN7EXAMPLE", "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY"),
                     "us-east-1");
 
