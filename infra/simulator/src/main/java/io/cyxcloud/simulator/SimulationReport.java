@@ -3,6 +3,7 @@ package io.cyxcloud.simulator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import io.cyxcloud.events.json.Json;
+
 import org.HdrHistogram.Histogram;
 
 import java.util.Formatter;

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.e2e.linearizability.Call.Create;
 import io.cyxcloud.e2e.linearizability.Call.Put;
+import io.cyxcloud.testkit.Seeds;
 
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ import java.util.List;
 import java.util.Random;
 
 class LinearizabilityCheckerTest {
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = Seeds.next();
 
     @Test
     void acceptsSequentialHistories() {

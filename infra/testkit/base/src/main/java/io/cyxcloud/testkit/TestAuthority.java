@@ -1,12 +1,5 @@
 package io.cyxcloud.testkit;
 
-import java.security.cert.CertificateFactory;
-
-import java.nio.file.Files;
-
-import java.io.InputStream;
-
-import io.cyxcloud.events.tls.TlsSnapshot;
 import io.cyxcloud.events.value.TlsFiles;
 
 import org.bouncycastle.asn1.x500.X500Name;
@@ -24,12 +17,15 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -99,9 +95,11 @@ public final class TestAuthority {
     /** Returns the serial number of the certificate file. The key file is not read. */
     public static BigInteger serial(TlsFiles files) throws IOException {
         try (InputStream in = Files.newInputStream(files.certificate())) {
-var certificate = CertificateFactory.getInstance("X.509").generateCertificate(in);
-return ((X509Certificate) certificate).getSerialNumber();
-} catch (GeneralSecurityException e) { throw new IOException(files.certificate() + " is not a certificate", e); }
+            var certificate = CertificateFactory.getInstance("X.509").generateCertificate(in);
+            return ((X509Certificate) certificate).getSerialNumber();
+        } catch (GeneralSecurityException e) {
+            throw new IOException(files.certificate() + " is not a certificate", e);
+        }
     }
 
     private TlsFiles issue(String role, String name, Duration validity) {
