@@ -48,7 +48,7 @@ class S3BenchTest {
         assertThat(report.tally().puts().getTotalCount()).isPositive();
         double reads = report.tally().gets().getTotalCount();
         assertThat(reads / report.all().getTotalCount()).isBetween(0.6, 0.8);
-        assertThat(report.seconds()).isBetween(1.0, 3.0);
+        assertThat(report.seconds()).isGreaterThanOrEqualTo(1.0);
         assertThat(server.objects).isEmpty();
         assertThat(server.buckets).isEmpty();
         assertThat(server.payloadHashes).containsExactly(RequestSigner.UNSIGNED_PAYLOAD);

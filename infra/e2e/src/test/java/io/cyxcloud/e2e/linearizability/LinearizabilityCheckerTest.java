@@ -15,10 +15,8 @@ import io.cyxcloud.e2e.linearizability.Call.Create;
 import io.cyxcloud.e2e.linearizability.Call.Put;
 import io.cyxcloud.testkit.Seeds;
 
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -106,19 +104,15 @@ class LinearizabilityCheckerTest {
         assertThat(rejected).as("seed %d", seed).isBetween(1_000, 9_000);
     }
 
+    /** The checker throws if its search exceeds a fixed number of configurations. */
     @Test
-    void isQuickWithThousandsOfOperations() {
+    void decidesThousandsOfOperationsWithinItsSearchLimit() {
         Random random = new Random(seed);
-        Assertions.assertTimeout(
-                Duration.ofSeconds(20),
-                () -> {
-                    for (int round = 0; round < 6; round++) {
-                        List<Operation> history = Histories.random(random, 4_000, 2 + round);
-                        assertThat(LinearizabilityChecker.isLinearizable(history))
-                                .as("seed %d", seed)
-                                .isTrue();
-                    }
-                });
+
+        for (int round = 0; round < 6; round++) {
+            List<Operation> history = Histories.random(random, 4_000, 2 + round);
+            assertThat(LinearizabilityChecker.isLinearizable(history)).as("seed %d", seed).isTrue();
+        }
     }
 
     @Test

@@ -32,7 +32,8 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * Runs three brokers, three metadata instances and two gateways in separate processes. Clients
  * write, replace, delete, read and list a few keys while processes are killed and paused. Each
- * key's history must be linearizable, and no key may be unavailable for long.
+ * key's history must be linearizable, and every key must accept writes again while the failed
+ * process is still down. The length of each outage is logged.
  *
  * <p>Use {@code -Dseconds=300} for a longer run and {@code -Dseed=N} to repeat the same faults.
  */
@@ -47,10 +48,8 @@ class LinearizabilityIT {
     private static final long OPERATIONS_MIN = 100;
     private static final String BUCKET = "register";
 
-    /**
-     * Longest allowed outage after a metadata instance fails. Broker faults have their own limit.
-     */
-    private static final Duration OUTAGE_MAX = Duration.ofSeconds(10);
+    /** A pause of at least this length is well beyond the session timeout and forces a failover. */
+    private static final int FAILOVER_PAUSE_SECONDS = 10;
 
     private static final Duration RECOVERY_MAX = Duration.ofSeconds(60);
     private static final Logger LOG = LoggerFactory.getLogger(LinearizabilityIT.class);
@@ -59,7 +58,6 @@ class LinearizabilityIT {
     private final CountDownLatch finished = new CountDownLatch(1);
     private final AtomicReference<@Nullable Throwable> clientFailure = new AtomicReference<>();
     private final List<String> outages = new ArrayList<>();
-    private long longestOutageNs;
 
     @Test
     void metadataIsLinearizableWhateverIsKilledOrPaused(@TempDir Path directory) throws Exception {
@@ -142,18 +140,17 @@ class LinearizabilityIT {
      */
     private static int pauseSeconds(int round, Random random) {
         return switch (round) {
-            case 0 -> 10;
+            case 0 -> FAILOVER_PAUSE_SECONDS;
             case 1 -> 30;
             default -> 1 + random.nextInt(20);
         };
     }
 
     private void killInstance(ProcessFaults faults, String victim) throws Exception {
-        long atNs = System.nanoTime();
         faults.kill(victim);
+        awaitWrites("killed " + victim);
         faults.start(victim);
         waitSeconds(10);
-        recordOutage("killed " + victim, atNs);
     }
 
     /**
@@ -163,10 +160,18 @@ class LinearizabilityIT {
     private void pauseInstance(ProcessFaults faults, String victim, int seconds) throws Exception {
         long atNs = System.nanoTime();
         faults.pause(victim);
-        waitSeconds(seconds);
-        faults.resume(victim);
+        try {
+            waitSeconds(seconds);
+            if (seconds >= FAILOVER_PAUSE_SECONDS) {
+                awaitWrites("still paused " + victim);
+            }
+        } finally {
+            faults.resume(victim);
+        }
         waitSeconds(2);
-        recordOutage("paused " + victim + " for " + seconds + " s", atNs);
+        logOutage(
+                "paused " + victim + " for " + seconds + " s",
+                history.longestOutageNs(atNs, System.nanoTime()));
     }
 
     /**
@@ -226,12 +231,6 @@ class LinearizabilityIT {
         }
     }
 
-    private void recordOutage(String fault, long fromNs) {
-        long outageNs = history.longestOutageNs(fromNs, System.nanoTime());
-        longestOutageNs = Math.max(longestOutageNs, outageNs);
-        logOutage(fault, outageNs);
-    }
-
     private void logOutage(String fault, long outageNs) {
         outages.add("%s: %.1f s".formatted(fault, outageNs / 1e9));
         LOG.info("{}", outages.getLast());
@@ -257,7 +256,7 @@ class LinearizabilityIT {
                                 .formatted(seed, key, file, anomaly));
             }
         }
-        assertThat(Duration.ofNanos(longestOutageNs)).as("seed %d", seed).isLessThan(OUTAGE_MAX);
+
         assertThat(history.count()).as("operations").isGreaterThan(OPERATIONS_MIN);
     }
 

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Tests that every frame round-trips, even when fragmented, and that invalid input yields a
@@ -172,15 +171,14 @@ class FrameDecoderTest {
     @Test
     void survivesFuzzing() throws Exception {
         long seed = Seeds.next();
-        int cases = Integer.getInteger("cases", 3_000_000);
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        int cases = Integer.getInteger("cases", 1_000_000);
+
         SplittableRandom random = new SplittableRandom(seed);
         ByteBuf wire = UnpooledByteBufAllocator.DEFAULT.heapBuffer(WIRE_BYTES, WIRE_BYTES);
         FrameDecoder decoder = new FrameDecoder();
         List<Object> frames = new ArrayList<>();
         int[] seen = new int[2]; // well-formed, malformed
-        int done = 0;
-        for (; done < cases && (done % 1024 != 0 || System.nanoTime() < deadline); done++) {
+        for (int done = 0; done < cases; done++) {
             appendFuzzCase(random, wire);
             boolean fatal = decodeAll(decoder, wire, frames, seen);
             if (fatal || random.nextInt(4) == 0) {
@@ -196,12 +194,10 @@ class FrameDecoderTest {
         wire.release();
         System.out.printf(
                 "FrameDecoderTest -Dseed=%d: %d cases, %d frames, %d malformed%n",
-                seed, done, seen[0], seen[1]);
-        assertThat(done)
-                .as("cases of seed " + seed)
-                .isGreaterThanOrEqualTo(Math.min(cases, 500_000));
-        assertThat(seen[0]).isGreaterThan(done / 8);
-        assertThat(seen[1]).isGreaterThan(done / 8);
+                seed, cases, seen[0], seen[1]);
+
+        assertThat(seen[0]).isGreaterThan(cases / 8);
+        assertThat(seen[1]).isGreaterThan(cases / 8);
     }
 
     /** Appends one fuzz case to the buffer. */

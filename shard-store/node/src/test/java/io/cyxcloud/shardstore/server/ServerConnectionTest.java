@@ -216,10 +216,9 @@ class ServerConnectionTest {
     @Test
     void survivesFuzzing() {
         SplittableRandom random = new SplittableRandom(Seeds.next());
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
-        int connections = 0;
+
         channel.finishAndReleaseAll();
-        for (; connections < 100_000 && System.nanoTime() < deadline; connections++) {
+        for (int i = 0; i < Integer.getInteger("cases", 3_000); i++) {
             channel = connection(LONG_TIMEOUT_MS);
             channel.pipeline().addFirst(new FrameDecoder(), new FrameEncoder());
             ByteBuf wire = session(random);
@@ -232,7 +231,6 @@ class ServerConnectionTest {
             assertThat(admission.nodeBudget().requestCount()).isZero();
             assertThat(admission.nodeBudget().byteCount()).isZero();
         }
-        assertThat(connections).isGreaterThan(100);
     }
 
     private ByteBuf session(SplittableRandom random) {

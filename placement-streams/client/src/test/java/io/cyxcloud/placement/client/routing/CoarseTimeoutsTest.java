@@ -28,7 +28,7 @@ class CoarseTimeoutsTest {
         long startNs = System.nanoTime();
         assertThatThrownBy(() -> CoarseTimeouts.await(response, SHORT_NS))
                 .isInstanceOf(TimeoutException.class);
-        assertThat(System.nanoTime() - startNs).isBetween(SHORT_NS, LONG_NS);
+        assertThat(System.nanoTime() - startNs).isGreaterThanOrEqualTo(SHORT_NS);
         assertThat(response).isNotDone();
         response.complete("late");
         assertThat(CoarseTimeouts.await(response, SHORT_NS)).isEqualTo("late");

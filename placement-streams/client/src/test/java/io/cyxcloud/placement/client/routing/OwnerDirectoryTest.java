@@ -91,22 +91,29 @@ class OwnerDirectoryTest {
         assertThat(owner(0, false)).contains(B);
     }
 
-    /** B is silent, so all lookups of unowned partitions wait for it concurrently. */
+    /** B's query never completes, yet every lookup returns and none sends a query of its own. */
     @Test
     void concurrentLookupsShareOneQueryAndDoNotBlockEachOther() {
         reports.put(A, List.of(claim(A, 0, 7)));
-        long beganNs = System.nanoTime();
+        OwnerDirectory stalled =
+                new OwnerDirectory(
+                        List.of(A, B),
+                        (to, query, withinMs) -> {
+                            var response = respond(to, query, withinMs);
+                            return to.equals(B) ? new CompletableFuture<>() : response;
+                        });
+        long untilNs = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         List<CompletableFuture<Optional<QueryEndpoint>>> unownedLookups = new ArrayList<>();
         for (int partition = 1; partition <= 20; partition++) {
             int one = partition;
             unownedLookups.add(
                     CompletableFuture.supplyAsync(
-                            () -> owner(one, false), Thread::startVirtualThread));
+                            () -> stalled.owner(TABLE, one, false, untilNs),
+                            Thread::startVirtualThread));
         }
-        assertThat(owner(0, false)).contains(A);
+        assertThat(stalled.owner(TABLE, 0, false, untilNs)).contains(A);
         unownedLookups.forEach(one -> assertThat(one.join()).isEmpty());
-        assertThat(Duration.ofNanos(System.nanoTime() - beganNs)).isLessThan(Duration.ofSeconds(3));
-        assertThat(queryCount.get()).isLessThan(20);
+        assertThat(queryCount).as("one query per instance").hasValue(2);
     }
 
     @Test
