@@ -16,7 +16,7 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.integrity.LostPlacements;
-import io.cyxcloud.placement.topology.PlacementTopology;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.server.broker.AdminFutures;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.broker.PartitionLeaders;
@@ -132,7 +132,7 @@ public final class LogReconciliation implements AutoCloseable {
      * The chunk changelog may be the last record of some placements, and is about to be deleted.
      */
     private void restorePlacements() throws InterruptedException {
-        String changelog = DerivedTopics.changelog(APPLICATION_ID, PlacementTopology.CHUNK_STORE);
+        String changelog = DerivedTopics.changelog(APPLICATION_ID, AggregateKind.CHUNKS.store());
         if (!AdminFutures.get(admin.listTopics().names()).contains(changelog)) {
             return; // an interrupted run has already passed this step
         }

@@ -7,21 +7,19 @@ import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.SettingRow;
-import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.PartitionDigester;
+import io.cyxcloud.placement.runtime.PartitionView;
 import io.cyxcloud.placement.store.DigestFilter;
 import io.cyxcloud.placement.store.Rows;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.List;
-
 /**
  * Read access to the bucket partition. Thread-safe. Reads throw {@link
  * io.cyxcloud.placement.runtime.NotServedException} once the partition is closed.
  */
-public final class BucketView {
+public final class BucketView implements PartitionView {
     private final OpenPartition<BucketReply> open;
     private final BucketTables tables;
     private final PartitionDigester digests;
@@ -29,19 +27,15 @@ public final class BucketView {
     public BucketView(OpenPartition<BucketReply> open, Rows rows) {
         this.open = open;
         this.tables = new BucketTables(rows);
-        this.digests =
-                new PartitionDigester(
-                        MetadataTable.BUCKETS,
-                        open,
-                        rows,
-                        List.of(Topics.BUCKET_COMMANDS.name()),
-                        DigestFilter.ALL);
+        this.digests = new PartitionDigester(MetadataTable.BUCKETS, open, rows, DigestFilter.ALL);
     }
 
+    @Override
     public OpenPartition<BucketReply> open() {
         return open;
     }
 
+    @Override
     public PartitionDigester digests() {
         return digests;
     }

@@ -10,14 +10,14 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the content of a chunk store that is a function of the log alone: placed chunks and
- * retained streams. It omits:
+ * Selects the content of a chunk store that is the same for every interleaving of its three input
+ * topics: placed chunks and retained streams. The log does not order those topics relative to each
+ * other or to the background steps, so a replay may differ from the live store in:
  *
  * <ul>
- *   <li>the progress and results of garbage sweeps and node scans, which the wall clock schedules;
- *   <li>streams without a known placement, whose lifetime depends on the wall clock;
- *   <li>positions, which a digest lists separately, because event offsets change when the log moves
- *       to other brokers.
+ *   <li>the progress of garbage sweeps and node scans, including deletions and tombstones;
+ *   <li>streams without a known placement, whose lease starts at a sweep;
+ *   <li>positions, which a digest lists separately.
  * </ul>
  */
 final class ChunkDigestFilter implements DigestFilter {

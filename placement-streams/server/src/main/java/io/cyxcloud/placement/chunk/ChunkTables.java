@@ -9,6 +9,8 @@ import io.cyxcloud.events.state.WatermarkRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.chunk.core.ChunkDecision;
+import io.cyxcloud.placement.chunk.core.ChunkState;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 
@@ -27,14 +29,11 @@ import java.util.TreeMap;
  * Stores the chunks and streams of one partition in {@link Rows}, with stream indexes by due time
  * and by node.
  */
-final class ChunkTables {
+final class ChunkTables implements ChunkState {
     private static final AvroCodec<StreamRow> STREAM = AvroCodec.strict(StreamRow.class);
     private static final AvroCodec<NodesDownRow> DOWN = AvroCodec.strict(NodesDownRow.class);
     private static final AvroCodec<ScanCursorRow> SCAN = AvroCodec.strict(ScanCursorRow.class);
     private static final AvroCodec<WatermarkRow> WATERMARK = AvroCodec.strict(WatermarkRow.class);
-
-    /** A chunk's index in its stream, and its row. */
-    record Chunk(int index, ChunkRow row) {}
 
     private final Rows rows;
 
@@ -48,14 +47,24 @@ final class ChunkTables {
         this.rows = rows;
     }
 
-    @Nullable ChunkRow chunk(ChunkId chunk) {
+    @Override
+    public @Nullable ChunkRow chunk(ChunkId chunk) {
         return rows.find(ChunkView.CHUNK, key(chunk));
     }
 
     /**
-     * Writes the row, or deletes it if the chunk is released and no node holds any of its shards.
+     * Writes a decision's rows. A released chunk is removed once no node holds any of its shards.
      */
-    void put(ChunkId chunk, ChunkRow row) {
+    void store(ChunkDecision decision) {
+        ChunkId chunk = decision.chunk();
+        ChunkDecision.StreamChange stream = decision.stream();
+        if (stream != null) {
+            replace(chunk.stream(), stream.before(), stream.after());
+        }
+        ChunkRow row = decision.row();
+        if (row == null) {
+            return;
+        }
         if (row.released() && row.holders().isEmpty()) {
             rows.drop(key(chunk));
         } else {
@@ -63,8 +72,8 @@ final class ChunkTables {
         }
     }
 
-    /** Returns up to {@code countMax} chunks of a stream, starting at index {@code first}. */
-    List<Chunk> chunks(StreamId stream, int first, int countMax) {
+    @Override
+    public List<Chunk> chunks(StreamId stream, int first, int countMax) {
         List<Chunk> found = new ArrayList<>();
         rows.scan(
                 StoreKeys.chunk(stream, first),
@@ -76,11 +85,8 @@ final class ChunkTables {
         return found;
     }
 
-    boolean hasChunks(StreamId stream) {
-        return !rows.isEmpty(StoreKeys.chunks(stream));
-    }
-
-    @Nullable StreamRow stream(StreamId stream) {
+    @Override
+    public @Nullable StreamRow stream(StreamId stream) {
         return rows.find(STREAM, StoreKeys.stream(stream));
     }
 

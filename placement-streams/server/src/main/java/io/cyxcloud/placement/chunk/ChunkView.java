@@ -14,6 +14,7 @@ import io.cyxcloud.placement.chunk.core.UnavailableNodes;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.PartitionDigester;
+import io.cyxcloud.placement.runtime.PartitionView;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 
@@ -28,7 +29,7 @@ import java.util.function.Supplier;
  * tracked separately. Thread-safe. Reads throw {@link
  * io.cyxcloud.placement.runtime.NotServedException} once the partition is closed.
  */
-public final class ChunkView {
+public final class ChunkView implements PartitionView {
     static final AvroCodec<ChunkRow> CHUNK = AvroCodec.strict(ChunkRow.class);
 
     private final OpenPartition<Void> open;
@@ -53,17 +54,13 @@ public final class ChunkView {
         this.shardEvents = shardEvents;
         this.rows = rows;
         this.digests =
-                new PartitionDigester(
-                        MetadataTable.CHUNKS,
-                        open,
-                        rows,
-                        ChunkProcessor.SOURCES,
-                        new ChunkDigestFilter());
+                new PartitionDigester(MetadataTable.CHUNKS, open, rows, new ChunkDigestFilter());
         this.counts =
                 new CachedRowCounter<>(open, rows, 'c', () -> new ChunkRowCounter(unavailable));
         this.unavailable = unavailable;
     }
 
+    @Override
     public OpenPartition<Void> open() {
         return open;
     }
@@ -76,6 +73,7 @@ public final class ChunkView {
         return shardEvents;
     }
 
+    @Override
     public PartitionDigester digests() {
         return digests;
     }

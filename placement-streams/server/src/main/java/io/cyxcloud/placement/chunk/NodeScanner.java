@@ -6,17 +6,20 @@ import io.cyxcloud.events.state.ChunkShape;
 import io.cyxcloud.events.state.NodesDownRow;
 import io.cyxcloud.events.state.ScanCursorRow;
 import io.cyxcloud.events.state.StreamRow;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.chunk.core.ChunkDecider;
+import io.cyxcloud.placement.chunk.core.ChunkDecision;
 import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
+import io.cyxcloud.placement.chunk.core.ChunkState;
 import io.cyxcloud.placement.chunk.core.StreamFold;
 import io.cyxcloud.placement.chunk.core.UnavailableNodes;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -47,20 +50,6 @@ final class NodeScanner {
      */
     private static final int STEPS_BETWEEN_COUNTS = 20;
 
-    /** Receives the results of scans. */
-    interface Visitor {
-        /** Re-evaluates a chunk and emits any changes. */
-        void visit(ChunkId chunk, ChunkRow row);
-
-        /**
-         * Receives the result of a complete scan of a draining node.
-         *
-         * @param shardCount the number of shards without a copy on a remaining node
-         * @param bytes the total size of those shards
-         */
-        void onDrainCounted(NodeId node, long shardCount, long bytes);
-    }
-
     /** The running count of a scan that started at the first stream. */
     private static final class DrainCount {
         long shardCount;
@@ -88,11 +77,6 @@ final class NodeScanner {
         return unavailable;
     }
 
-    /** Returns the cluster map epoch of the latest NodesDown event, or 0 before the first. */
-    long epoch() {
-        return row.epoch();
-    }
-
     /** Returns whether a scan is in progress or a node is draining. */
     boolean hasWork() {
         return !scans.isEmpty() || !unavailable.draining().isEmpty();
@@ -111,25 +95,15 @@ final class NodeScanner {
         unavailable = unavailable(row);
         tables.putDown(row);
         counts.clear(); // Running counts are based on the previous event.
-        Set<NodeId> candidates = new HashSet<>(before.down());
-        candidates.addAll(before.draining());
-        candidates.addAll(nodesDown.nodes());
-        candidates.addAll(nodesDown.draining());
-        for (NodeId node : candidates) {
-            if (unavailable.differsFor(node, before)) {
-                scans.put(node, ScanCursorRow.START);
-                tables.putScan(node, ScanCursorRow.START);
-                startCount(node);
-            }
+        for (NodeId node : unavailable.changedSince(before)) {
+            scans.put(node, ScanCursorRow.START);
+            tables.putScan(node, ScanCursorRow.START);
+            startCount(node);
         }
     }
 
-    /**
-     * Advances the scans by one step.
-     *
-     * @param nowMs log time, or 0 if unknown
-     */
-    void step(Visitor visitor, long nowMs) {
+    /** Advances the scans by one step. */
+    void step(ChunkDecider decider, ChunkOutputs outputs) {
         if (scans.isEmpty() && --stepsToCount <= 0) {
             stepsToCount = STEPS_BETWEEN_COUNTS;
             for (NodeId node : unavailable.draining()) {
@@ -140,7 +114,7 @@ final class NodeScanner {
         budget = chunksPerStepMax;
         for (Map.Entry<NodeId, ScanCursorRow> scan : List.copyOf(scans.entrySet())) {
             if (budget > 0) {
-                scan(scan.getKey(), scan.getValue(), visitor, nowMs);
+                scan(scan.getKey(), scan.getValue(), decider, outputs);
             }
         }
     }
@@ -151,7 +125,7 @@ final class NodeScanner {
         }
     }
 
-    private void scan(NodeId node, ScanCursorRow from, Visitor visitor, long nowMs) {
+    private void scan(NodeId node, ScanCursorRow from, ChunkDecider decider, ChunkOutputs outputs) {
         ScanCursorRow at = from;
         boolean more = true;
         while (more) {
@@ -159,10 +133,10 @@ final class NodeScanner {
             more = streams.size() == STREAMS_PER_LOOKUP_MAX;
             for (StreamId stream : streams) {
                 int first = stream.equals(at.stream()) ? at.chunk() : 0;
-                if (first == 0 && nowMs > 0 && isActiveMember(node)) {
-                    onNodeReturned(stream, nowMs);
+                if (first == 0 && decider.logMs() > 0 && unavailable.isStable(node)) {
+                    onNodeReturned(stream, decider.logMs());
                 }
-                at = new ScanCursorRow(stream, visit(node, stream, first, visitor));
+                at = new ScanCursorRow(stream, visit(node, stream, first, decider, outputs));
                 if (budget <= 0) {
                     scans.put(node, at);
                     tables.putScan(node, at);
@@ -174,7 +148,7 @@ final class NodeScanner {
         tables.dropScan(node);
         DrainCount count = counts.remove(node);
         if (count != null) {
-            visitor.onDrainCounted(node, count.shardCount, count.bytes);
+            outputs.addDrainProgress(node, row.epoch(), count.shardCount, count.bytes);
         }
     }
 
@@ -182,13 +156,19 @@ final class NodeScanner {
      * Visits a stream's chunks within the step's budget, and returns the chunk index at which to
      * resume.
      */
-    private int visit(NodeId node, StreamId stream, int first, Visitor visitor) {
+    private int visit(
+            NodeId node, StreamId stream, int first, ChunkDecider decider, ChunkOutputs outputs) {
         int countMax = budget;
+        String idPrefix = Topics.CLUSTER_MAP.name() + "/" + row.epoch() + "/";
         DrainCount count = counts.get(node);
-        List<ChunkTables.Chunk> chunks = tables.chunks(stream, first, countMax);
-        for (ChunkTables.Chunk chunk : chunks) {
-            ChunkId id = new ChunkId(stream, chunk.index());
-            visitor.visit(id, chunk.row());
+        List<ChunkState.Chunk> chunks = tables.chunks(stream, first, countMax);
+        for (ChunkState.Chunk chunk : chunks) {
+            ChunkDecision decision =
+                    decider.revisit(new ChunkId(stream, chunk.index()), chunk.row());
+            tables.store(decision);
+            outputs.addCopyChanges(decision);
+            // Emitted at most once per epoch, because the row records the last emitted health.
+            decision.events().forEach(event -> outputs.addEvent(event, idPrefix));
             if (count != null) {
                 add(count, node, chunk.row());
             }
@@ -206,11 +186,6 @@ final class NodeScanner {
             count.shardCount += needed;
             count.bytes += (long) needed * shape.shardSizeBytes();
         }
-    }
-
-    /** Returns whether the node is neither down nor draining. */
-    private boolean isActiveMember(NodeId node) {
-        return !unavailable.down().contains(node) && !unavailable.draining().contains(node);
     }
 
     private void onNodeReturned(StreamId stream, long nowMs) {

@@ -9,6 +9,7 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.chunk.core.ChunkState;
 import io.cyxcloud.placement.store.Rows;
 
 import org.jspecify.annotations.Nullable;
@@ -58,13 +59,13 @@ final class NodeShardScan {
         if (chunksRemaining == 0) {
             return first;
         }
-        List<ChunkTables.Chunk> chunks =
+        List<ChunkState.Chunk> chunks =
                 tables.chunks(first.stream(), first.index(), chunksRemaining + 1);
         if (chunks.isEmpty()) {
             chunksRemaining--; // A stream without chunk rows counts too, so that the work per page
-                               // stays bounded.
+            // stays bounded.
         }
-        for (ChunkTables.Chunk chunk : chunks) {
+        for (ChunkState.Chunk chunk : chunks) {
             ChunkId id = new ChunkId(first.stream(), chunk.index());
             if (chunksRemaining == 0) {
                 return id;

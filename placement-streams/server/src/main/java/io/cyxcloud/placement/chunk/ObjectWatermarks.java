@@ -13,6 +13,12 @@ final class ObjectWatermarks {
     private long timeMs;
     private long highestMs;
 
+    /** The latest value of {@link #timeMs} that the wall clock has reached; 0 if there is none. */
+    private long passedMs;
+
+    /** The earliest value of {@link #timeMs} that the wall clock has not reached. */
+    private long awaitedMs = Long.MAX_VALUE;
+
     ObjectWatermarks(ChunkTables tables) {
         this.tables = tables;
         load();
@@ -24,6 +30,22 @@ final class ObjectWatermarks {
      */
     long timeMs() {
         return timeMs;
+    }
+
+    /**
+     * Returns a recent value of {@link #timeMs} that is not after a wall-clock time, or 0 if there
+     * is none. Sweeps run at this time, so a broker clock that jumped ahead cannot expire every
+     * history window at once, and the wall-clock time itself reaches no row.
+     */
+    long passedMs(long wallClockMs) {
+        if (timeMs <= wallClockMs || awaitedMs <= wallClockMs) {
+            passedMs = timeMs <= wallClockMs ? timeMs : awaitedMs;
+            awaitedMs = Long.MAX_VALUE;
+        }
+        if (timeMs > wallClockMs) {
+            awaitedMs = Math.min(awaitedMs, timeMs);
+        }
+        return passedMs <= wallClockMs ? passedMs : 0;
     }
 
     /**

@@ -66,11 +66,11 @@ final class TrimScan {
     }
 
     /**
-     * Returns the row with all trims so far applied. Use it for changes that may move a stream
-     * behind the scan's cursor.
+     * Returns the latest trim of each object partition. Apply them in every change that may move a
+     * stream behind the scan's cursor.
      */
-    StreamRow applyTo(StreamRow row) {
-        return StreamFold.trimmed(row, trims);
+    Map<Integer, HistoryTrimmed> latest() {
+        return trims;
     }
 
     boolean isPending() {
@@ -92,7 +92,7 @@ final class TrimScan {
             StreamId stream = StoreKeys.dueStream(key);
             StreamRow row = tables.stream(stream);
             if (row != null && row.phase() == StreamPhase.KEPT) {
-                tables.replace(stream, row, applyTo(row));
+                tables.replace(stream, row, StreamFold.trimmed(row, trims));
             }
         }
         cursor = keys.size() < STREAMS_PER_STEP_MAX ? null : StoreKeys.next(keys.getLast());

@@ -5,10 +5,10 @@ import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.query.MetadataTable;
-import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.PartitionDigester;
+import io.cyxcloud.placement.runtime.PartitionView;
 import io.cyxcloud.placement.store.DigestFilter;
 import io.cyxcloud.placement.store.Rows;
 
@@ -20,7 +20,7 @@ import java.util.List;
  * Read access to the identity partition. Thread-safe. Reads throw {@link
  * io.cyxcloud.placement.runtime.NotServedException} once the partition is closed.
  */
-public final class IdentityView {
+public final class IdentityView implements PartitionView {
     private final OpenPartition<IdentityReply> open;
     private final IdentityTables tables;
     private final PartitionDigester digests;
@@ -28,19 +28,15 @@ public final class IdentityView {
     public IdentityView(OpenPartition<IdentityReply> open, Rows rows) {
         this.open = open;
         this.tables = new IdentityTables(rows);
-        this.digests =
-                new PartitionDigester(
-                        MetadataTable.IDENTITY,
-                        open,
-                        rows,
-                        List.of(Topics.IDENTITY_COMMANDS.name()),
-                        DigestFilter.ALL);
+        this.digests = new PartitionDigester(MetadataTable.IDENTITY, open, rows, DigestFilter.ALL);
     }
 
+    @Override
     public OpenPartition<IdentityReply> open() {
         return open;
     }
 
+    @Override
     public PartitionDigester digests() {
         return digests;
     }

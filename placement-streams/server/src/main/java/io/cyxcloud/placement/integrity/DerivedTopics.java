@@ -2,7 +2,7 @@ package io.cyxcloud.placement.integrity;
 
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.placement.topology.PlacementTopology;
+import io.cyxcloud.placement.runtime.AggregateKind;
 
 import java.util.List;
 import java.util.Map;
@@ -17,17 +17,6 @@ public final class DerivedTopics {
                     Topics.IDENTITY_EVENTS.name(), Topics.IDENTITY_COMMANDS,
                     Topics.OBJECT_EVENTS.name(), Topics.OBJECT_COMMANDS);
 
-    /**
-     * The membership store is excluded, because it depends on clocks and on topics with short
-     * retention.
-     */
-    private static final List<String> STORES =
-            List.of(
-                    PlacementTopology.BUCKET_STORE,
-                    PlacementTopology.IDENTITY_STORE,
-                    PlacementTopology.OBJECT_STORE,
-                    PlacementTopology.CHUNK_STORE);
-
     private DerivedTopics() {}
 
     /** Returns the name that Kafka Streams gives to a store's changelog. */
@@ -40,7 +29,9 @@ public final class DerivedTopics {
         return Stream.of(
                         COMMANDS_BY_EVENTS.keySet().stream(),
                         Stream.of(Topics.STREAM_EVENTS.name()),
-                        STORES.stream().map(store -> changelog(applicationId, store)))
+                        Stream.of(AggregateKind.values())
+                                .filter(AggregateKind::isReplayable)
+                                .map(kind -> changelog(applicationId, kind.store())))
                 .flatMap(names -> names)
                 .sorted()
                 .toList();

@@ -9,40 +9,48 @@ import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 
 /**
- * Stores an object partition's {@link PartitionClock} and keeps its alert current. The time itself
- * is stored with the partition's position. Confined to the task's thread.
+ * Stores an object partition's {@link PartitionClock} and keeps its alert current. Confined to the
+ * task's thread.
  */
 final class ClockTable {
     private static final AvroCodec<ClockRow> ROW = AvroCodec.strict(ClockRow.class);
 
     private final Rows rows;
     private final OpenPartition<?> open;
-    private ClockRow stored;
+    private PartitionClock current;
 
     ClockTable(Rows rows, OpenPartition<?> open) {
         this.rows = rows;
         this.open = open;
-        PartitionClock clock = read(rows);
-        this.stored = clock.row();
-        clock.alert().ifPresent(open::raise);
+        this.current = read(rows);
+        current.alert().ifPresent(open::raise);
     }
 
-    /** Reads the stored clock. Other threads must call it within {@code readTogether}. */
+    /** Reads the stored clock. Other threads must use {@link OpenPartition#readAtomically}. */
     static PartitionClock read(Rows rows) {
         ClockRow row = rows.find(ROW, StoreKeys.clock());
-        return PartitionClock.of(rows.timeMs(0), row == null ? ClockRow.STEADY : row);
+        return PartitionClock.of(rows.timeMs(), row == null ? ClockRow.STEADY : row);
     }
 
-    /** Writes the clock's row if it has changed. Call it together with the position's write. */
+    /** Returns the clock after the last command. */
+    PartitionClock current() {
+        return current;
+    }
+
+    /** Writes the parts of the clock that have changed. */
     void store(PartitionClock clock) {
-        if (clock.row().equals(stored)) {
+        PartitionClock before = current;
+        current = clock;
+        if (clock.historyMs() != before.historyMs()) {
+            rows.putTimeMs(clock.historyMs());
+        }
+        if (clock.row().equals(before.row())) {
             return;
         }
-        stored = clock.row();
-        if (stored.equals(ClockRow.STEADY)) {
+        if (clock.row().equals(ClockRow.STEADY)) {
             rows.drop(StoreKeys.clock());
         } else {
-            rows.put(ROW, StoreKeys.clock(), stored);
+            rows.put(ROW, StoreKeys.clock(), clock.row());
         }
         clock.alert().ifPresentOrElse(open::raise, () -> open.clear(AlertKind.CLOCK_JUMP));
     }

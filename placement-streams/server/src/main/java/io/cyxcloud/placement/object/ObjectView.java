@@ -17,7 +17,6 @@ import io.cyxcloud.events.query.VersionsQuery;
 import io.cyxcloud.events.state.FenceRow;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.VersionRow;
-import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.UploadId;
@@ -29,6 +28,7 @@ import io.cyxcloud.placement.runtime.CachedRowCounter;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.PartitionDigester;
 import io.cyxcloud.placement.runtime.PartitionHistory;
+import io.cyxcloud.placement.runtime.PartitionView;
 import io.cyxcloud.placement.store.DigestFilter;
 import io.cyxcloud.placement.store.Rows;
 
@@ -41,7 +41,7 @@ import java.util.Map;
  * Read access to an object partition. Thread-safe. Reads throw {@link
  * io.cyxcloud.placement.runtime.NotServedException} once the partition is closed.
  */
-public final class ObjectView {
+public final class ObjectView implements PartitionView {
     private final OpenPartition<ObjectReply> open;
     private final Rows rows;
     private final long horizonMs;
@@ -56,20 +56,16 @@ public final class ObjectView {
         this.horizonMs = horizonMs;
         this.tables = new ObjectTables(rows);
         this.scan = new ObjectScan(rows, rowsAsOfMax);
-        this.digests =
-                new PartitionDigester(
-                        MetadataTable.OBJECTS,
-                        open,
-                        rows,
-                        List.of(Topics.OBJECT_COMMANDS.name()),
-                        DigestFilter.ALL);
+        this.digests = new PartitionDigester(MetadataTable.OBJECTS, open, rows, DigestFilter.ALL);
         this.counts = new CachedRowCounter<>(open, rows, 'o', ObjectRowCounter::new);
     }
 
+    @Override
     public OpenPartition<ObjectReply> open() {
         return open;
     }
 
+    @Override
     public PartitionDigester digests() {
         return digests;
     }
@@ -117,7 +113,7 @@ public final class ObjectView {
     public PartitionHistory history() {
         return open.read(() -> {
             long shiftMs = ClockTable.read(rows).row().shiftMs();
-            long logMs = rows.timeMs(0);
+            long logMs = rows.timeMs();
             long completeFromMs = tables.versions().history().completeFromMs();
             long fromMs = logMs - horizonMs; // Negative if the partition was never written to.
             return new PartitionHistory(

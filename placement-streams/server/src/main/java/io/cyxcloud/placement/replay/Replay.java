@@ -6,6 +6,7 @@ import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.PartitionDigest;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
 
 import org.apache.kafka.common.TopicPartition;
@@ -92,16 +93,16 @@ public final class Replay {
 
     private List<PartitionDigest> fold(LogReader reader, MetadataTable table, ReplayEnd end)
             throws InterruptedException {
-        List<String> topics = ReplayedTable.topics(table);
+        List<String> topics = AggregateKind.of(table).inputs();
         Map<TopicPartition, Long> ends = ReplayRange.endOffsets(reader, topics, end);
         reader.seek(reader.beginningOffsets(ends.keySet()));
         FoldLimits limits =
                 new FoldLimits(
                         MembershipLimits.DEFAULT,
                         garbage,
-                        reader.partitions(ReplayedTable.topics(MetadataTable.OBJECTS).getFirst())
+                        reader.partitions(AggregateKind.OBJECTS.inputs().getFirst())
                                 .size(),
-                        reader.partitions(ReplayedTable.topics(MetadataTable.CHUNKS).getFirst())
+                        reader.partitions(AggregateKind.CHUNKS.inputs().getFirst())
                                 .size(),
                         _ -> {});
         try (ReplayedTable folded =

@@ -2,22 +2,18 @@ package io.cyxcloud.placement.replay;
 
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.PartitionDigest;
-import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.placement.bucket.BucketProcessor;
-import io.cyxcloud.placement.chunk.ChunkProcessor;
-import io.cyxcloud.placement.identity.IdentityProcessor;
-import io.cyxcloud.placement.object.ObjectProcessor;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.runtime.FoldProcessor;
 import io.cyxcloud.placement.runtime.PartitionDigester;
 import io.cyxcloud.placement.runtime.SinkKey;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
+import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.Record;
 
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -31,7 +27,7 @@ public final class ReplayedPartition implements AutoCloseable {
     /** Due work counts as finished after this many consecutive punctuations without a write. */
     private static final int IDLE_ROUNDS = 3;
 
-    private final Processor<byte[], byte[], SinkKey, byte[]> processor;
+    private final FoldProcessor processor;
     private final StandaloneRocksStore store;
     private final ReplayContext<SinkKey, byte[]> context;
     private final PartitionDigester digests;
@@ -46,27 +42,12 @@ public final class ReplayedPartition implements AutoCloseable {
         ServedPartitions served = new ServedPartitions();
         this.store = rows;
         this.context = new ReplayContext<>(partition, store);
+        AggregateKind kind = AggregateKind.of(table);
         this.processor =
-                switch (table) {
-                    case BUCKETS -> new BucketProcessor(served, limits.emittedOffsets());
-                    case OBJECTS -> new ObjectProcessor(served, limits, false);
-                    case CHUNKS -> new ChunkProcessor(served, limits);
-                    case IDENTITY -> new IdentityProcessor(served, limits.emittedOffsets());
-                };
+                FoldProcessor.replay(
+                        kind, task -> PlacementTopology.open(kind, task, served, limits));
         processor.init(context);
         this.digests = served.digests(table, partition);
-    }
-
-    /**
-     * Returns the input topics of a table. The first topic determines the table's partition count.
-     */
-    public static List<String> topics(MetadataTable table) {
-        return switch (table) {
-            case BUCKETS -> List.of(Topics.BUCKET_COMMANDS.name());
-            case OBJECTS -> List.of(Topics.OBJECT_COMMANDS.name());
-            case CHUNKS -> ChunkProcessor.SOURCES;
-            case IDENTITY -> List.of(Topics.IDENTITY_COMMANDS.name());
-        };
     }
 
     /** Folds a record. The records of each topic must be passed in offset order. */

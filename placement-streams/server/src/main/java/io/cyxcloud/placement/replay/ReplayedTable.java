@@ -28,10 +28,6 @@ final class ReplayedTable implements AutoCloseable {
         }
     }
 
-    static List<String> topics(MetadataTable table) {
-        return ReplayedPartition.topics(table);
-    }
-
     void fold(ConsumerRecord<byte[], byte[]> record) {
         ReplayedPartition partition = partitions.get(record.partition());
         if (partition != null) {

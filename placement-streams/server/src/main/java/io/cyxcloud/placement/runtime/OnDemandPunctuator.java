@@ -19,12 +19,7 @@ public final class OnDemandPunctuator {
     private final LongPredicate step;
     private @Nullable Cancellable schedule;
 
-    /**
-     * Creates an idle punctuator.
-     *
-     * @param step receives the wall-clock time in Unix ms and returns whether more work may remain
-     */
-    public OnDemandPunctuator(ProcessingContext context, Duration interval, LongPredicate step) {
+    OnDemandPunctuator(ProcessingContext context, Duration interval, LongPredicate step) {
         this.context = context;
         this.interval = interval;
         this.step = step;

@@ -39,6 +39,7 @@ public final class OpenPartition<R> {
     private final @Nullable ReplyCache<R> outcomes;
     private final Map<AlertKind, Alert> alerts = new ConcurrentSkipListMap<>();
     private long applied;
+    private Runnable onClose = () -> {};
     private volatile boolean closing; // Written while holding the monitor.
     private boolean closed; // guarded by storeLock
 
@@ -131,12 +132,7 @@ public final class OpenPartition<R> {
         }
     }
 
-    /** Returns the reply to the command at an offset, if this instance applied it recently. */
-    public Optional<R> outcome(long offset) {
-        return Optional.ofNullable(outcomes == null ? null : outcomes.find(offset));
-    }
-
-    /** Returns the reply at an offset only if {@code command} was the command applied there. */
+    /** Returns the reply at an offset if this instance recently applied {@code command} there. */
     public Optional<R> outcome(long offset, CommandId command) {
         return Optional.ofNullable(outcomes == null ? null : outcomes.find(offset, command));
     }
@@ -148,7 +144,7 @@ public final class OpenPartition<R> {
      */
     public <T extends @Nullable Object> T read(Supplier<T> reader) {
         if (closing) { // Fail fast instead of queuing behind a close that is waiting for a long
-                       // read.
+            // read.
             throw new NotServedException(partition);
         }
         storeLock.readLock().lock();
@@ -180,7 +176,7 @@ public final class OpenPartition<R> {
                 } catch (
                         RuntimeException
                                 e) { // The failure may result from seeing a partially applied
-                                     // command.
+                    // command.
                     if (rowsLock.validate(stamp)) {
                         throw e;
                     }
@@ -239,7 +235,15 @@ public final class OpenPartition<R> {
         return ready;
     }
 
+    /**
+     * Sets the action that runs when the partition starts to close. Call it on the task's thread.
+     */
+    public void onClose(Runnable action) {
+        onClose = action;
+    }
+
     public void close() {
+        onClose.run();
         List<Waiter> pending;
         synchronized (this) {
             closing = true;

@@ -31,21 +31,12 @@ public final class PartitionDigester {
     private final DigestFilter filter;
     private final Semaphore permit = new Semaphore(1);
 
-    /**
-     * Creates a digester.
-     *
-     * @param sources the topics that the partition folds, in the order of their position indexes
-     */
     public PartitionDigester(
-            MetadataTable table,
-            OpenPartition<?> open,
-            Rows rows,
-            List<String> sources,
-            DigestFilter filter) {
+            MetadataTable table, OpenPartition<?> open, Rows rows, DigestFilter filter) {
         this.table = table;
         this.open = open;
         this.rows = rows;
-        this.sources = sources;
+        this.sources = AggregateKind.of(table).inputs();
         this.filter = filter;
     }
 

@@ -37,24 +37,18 @@ final class ReplyCache<R> {
         offsets[slot(offset)] = offset;
     }
 
-    /** Returns the reply at an offset, or null if there was none or it has been evicted. */
-    synchronized @Nullable R find(long offset) {
-        return offset >= 0 && offsets[slot(offset)] == offset
-                ? codec.decode(replies[slot(offset)])
-                : null;
-    }
-
     /**
-     * Like {@link #find(long)}, but also returns null if another command had this offset, which can
-     * happen when the log loses its tail.
+     * Returns the reply at an offset. Returns null if there was none, if it has been evicted, or if
+     * another command had this offset, which can happen when the log loses its tail.
      */
     synchronized @Nullable R find(long offset, CommandId command) {
-        R reply = find(offset);
-        if (reply == null) {
+        if (offset < 0 || offsets[slot(offset)] != offset) {
             return null;
         }
         int stored = commandHashes[slot(offset)];
-        return stored == UNDECODED || stored == hash(command) ? reply : null;
+        return stored == UNDECODED || stored == hash(command)
+                ? codec.decode(replies[slot(offset)])
+                : null;
     }
 
     /** Returns an odd hash, which therefore never equals {@link #UNDECODED}. */

@@ -9,12 +9,10 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface DigestFilter {
     /**
-     * Includes all rows except task bookkeeping and aggregates of other rows, which earlier
-     * releases did not store.
+     * Includes every row of metadata. The task's positions in its topics are not metadata: a digest
+     * lists the applied offsets separately.
      */
-    DigestFilter ALL =
-            (key, row) ->
-                    StoreKeys.isTaskBookkeeping(key) || StoreKeys.isStoredSize(key) ? null : row;
+    DigestFilter ALL = (key, row) -> StoreKeys.isTaskBookkeeping(key) ? null : row;
 
     /** Returns the bytes of a row to digest, or null to omit the row. Must not perform lookups. */
     byte @Nullable [] contentOf(Bytes key, byte[] row);

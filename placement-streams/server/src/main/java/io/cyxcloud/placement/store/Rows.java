@@ -96,33 +96,25 @@ public final class Rows {
         return offset == null ? -1 : ByteBuffer.wrap(offset).getLong();
     }
 
-    /** Returns the log time at a source topic's position in Unix ms, or 0 if none is stored. */
-    public long timeMs(int source) {
-        byte[] position = store.get(StoreKeys.position(source));
-        return position == null || position.length < 16 ? 0 : ByteBuffer.wrap(position).getLong(8);
+    /** Returns the checksum of the record at a source topic's position, which must exist. */
+    public int positionChecksum(int source) {
+        return ByteBuffer.wrap(store.get(StoreKeys.position(source))).getInt(Long.BYTES);
     }
 
-    public void putPosition(int source, long offset, long timeMs) {
-        write(
-                StoreKeys.position(source),
-                ByteBuffer.allocate(16).putLong(offset).putLong(timeMs).array());
+    /** Stores the offset and checksum of the last record applied from a source topic. */
+    public void putPosition(int source, long offset, int checksum) {
+        ByteBuffer row = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
+        write(StoreKeys.position(source), row.putLong(offset).putInt(checksum).array());
     }
 
-    public void putPosition(int source, long offset) {
-        write(StoreKeys.position(source), ByteBuffer.allocate(8).putLong(offset).array());
+    /** Returns the log time of the last command in Unix ms, or 0 if none is stored. */
+    public long timeMs() {
+        byte[] row = store.get(StoreKeys.time());
+        return row == null ? 0 : ByteBuffer.wrap(row).getLong();
     }
 
-    /**
-     * Returns the offset of the last command whose events were emitted before this store was
-     * created, or -1 if there is none.
-     */
-    public long emittedUpTo() {
-        byte[] offset = store.get(StoreKeys.emittedUpTo());
-        return offset == null ? -1 : ByteBuffer.wrap(offset).getLong();
-    }
-
-    public void putEmittedUpTo(long offset) {
-        write(StoreKeys.emittedUpTo(), ByteBuffer.allocate(8).putLong(offset).array());
+    public void putTimeMs(long timeMs) {
+        write(StoreKeys.time(), ByteBuffer.allocate(Long.BYTES).putLong(timeMs).array());
     }
 
     /** Registers the digest scan that is notified of row changes. Null unregisters it. */

@@ -23,8 +23,7 @@ import java.util.UUID;
  * rows and its applied offsets share one store, one changelog and one write order.
  *
  * <pre>
- * 0x00 source                                     applied offset of the source topic
- * 0x00 0x40+source                                offset and checksum of the last record applied
+ * 0x00 source                                     offset and checksum of the last record applied
  * 0x00 0x7e                                       offset of the last command that had events
  * 0x00 0x7f                                       offset up to which events were emitted before
  *                                                 this store was created
@@ -32,6 +31,7 @@ import java.util.UUID;
  * 'B'  escaped-owner name                         index of buckets by owner; no value
  * 'C'  [escaped-owner]                            bucket count of the owner or of the cluster
  * 'E'  kind name                                  policies, groups, roles; kind: U, G, R or P
+ * 'H'                                             log time of the last command, Unix ms
  * 'K'                                             log time's distance from the brokers' clock
  * 'L'  bucket(16)                                 lifecycle configuration
  * 'N'  bucket(16)                                 notification configuration
@@ -90,7 +90,6 @@ public final class StoreKeys {
     private static final int EMITTED_UP_TO = 0x7f;
 
     private static final int LAST_EMITTED = 0x7e;
-    private static final int FIRST_ANCHOR = 0x40;
 
     private static final int UUID_BYTES = 16;
     private static final int SEQUENCE_BYTES = 8;
@@ -104,12 +103,12 @@ public final class StoreKeys {
     /**
      * Returns the key of the offset up to which events were emitted before this store was created.
      */
-    static Bytes emittedUpTo() {
+    public static Bytes emittedUpTo() {
         return position(EMITTED_UP_TO);
     }
 
-    public static Bytes anchor(int source) {
-        return position(FIRST_ANCHOR + source);
+    static Bytes time() {
+        return table('H');
     }
 
     public static Bytes lastEmitted() {
@@ -121,15 +120,11 @@ public final class StoreKeys {
      * than metadata.
      */
     static boolean isTaskBookkeeping(Bytes key) {
-        return isPosition(key) && key.get()[1] >= FIRST_ANCHOR;
+        return key.get()[0] == 0;
     }
 
     public static Bytes referenceChecksum(int otherPartition) {
         return new Builder('R').number(otherPartition, 4).key();
-    }
-
-    static boolean isPosition(Bytes key) {
-        return key.get()[0] == 0;
     }
 
     public static Bytes bucket(String name) {
@@ -294,10 +289,6 @@ public final class StoreKeys {
 
     public static Bytes storedSize(BucketId bucket) {
         return new Builder(SIZES).uuid(bucket.value()).key();
-    }
-
-    static boolean isStoredSize(Bytes key) {
-        return key.get()[0] == SIZES;
     }
 
     public static Bytes lifecycle(BucketId bucket) {

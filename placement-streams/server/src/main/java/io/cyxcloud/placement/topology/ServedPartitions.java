@@ -17,6 +17,7 @@ import io.cyxcloud.placement.runtime.LogEvidence;
 import io.cyxcloud.placement.runtime.NotServedException;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.PartitionDigester;
+import io.cyxcloud.placement.runtime.PartitionView;
 import io.cyxcloud.placement.store.Rows;
 
 import org.apache.kafka.common.TopicPartition;
@@ -81,12 +82,7 @@ public final class ServedPartitions {
      * here.
      */
     public PartitionDigester digests(MetadataTable table, int partition) {
-        return switch (table) {
-            case BUCKETS -> bucket(partition).digests();
-            case OBJECTS -> object(partition).digests();
-            case CHUNKS -> chunk(partition).digests();
-            case IDENTITY -> identity(partition).digests();
-        };
+        return served(views(table).get(partition), partition).digests();
     }
 
     /**
@@ -94,12 +90,7 @@ public final class ServedPartitions {
      * here.
      */
     public OpenPartition<?> open(MetadataTable table, int partition) {
-        return switch (table) {
-            case BUCKETS -> bucket(partition).open();
-            case OBJECTS -> object(partition).open();
-            case CHUNKS -> chunk(partition).open();
-            case IDENTITY -> identity(partition).open();
-        };
+        return served(views(table).get(partition), partition).open();
     }
 
     /** Returns every input partition that reads can wait for, with its position. */
@@ -119,12 +110,7 @@ public final class ServedPartitions {
     /** Returns the last applied offset of each served partition of a table. */
     public Map<Integer, Long> applied(MetadataTable table) {
         Map<Integer, Long> applied = new TreeMap<>();
-        switch (table) {
-            case BUCKETS -> buckets.forEach((p, view) -> applied.put(p, view.open().applied()));
-            case OBJECTS -> objects.forEach((p, view) -> applied.put(p, view.open().applied()));
-            case CHUNKS -> chunks.forEach((p, view) -> applied.put(p, view.open().applied()));
-            case IDENTITY -> identities.forEach((p, view) -> applied.put(p, view.open().applied()));
-        }
+        views(table).forEach((partition, view) -> applied.put(partition, view.open().applied()));
         return applied;
     }
 
@@ -132,8 +118,7 @@ public final class ServedPartitions {
         BucketView view =
                 new BucketView(
                         new OpenPartition<>(partition, rows.position(0), BUCKET_REPLY), rows);
-        buckets.put(partition, view);
-        return view;
+        return register(buckets, view);
     }
 
     public ObjectView openObjects(int partition, Rows rows, long horizonMs) {
@@ -153,16 +138,14 @@ public final class ServedPartitions {
                         rows,
                         horizonMs,
                         rowsAsOfMax);
-        objects.put(partition, view);
-        return view;
+        return register(objects, view);
     }
 
     public IdentityView openIdentity(int partition, Rows rows) {
         IdentityView view =
                 new IdentityView(
                         new OpenPartition<>(partition, rows.position(0), IDENTITY_REPLY), rows);
-        identities.put(partition, view);
-        return view;
+        return register(identities, view);
     }
 
     /**
@@ -177,30 +160,24 @@ public final class ServedPartitions {
                         new OpenPartition<>(partition, rows.position(1), null),
                         rows,
                         unavailable);
-        chunks.put(partition, view);
+        return register(chunks, view);
+    }
+
+    private Map<Integer, ? extends PartitionView> views(MetadataTable table) {
+        return switch (table) {
+            case BUCKETS -> buckets;
+            case OBJECTS -> objects;
+            case CHUNKS -> chunks;
+            case IDENTITY -> identities;
+        };
+    }
+
+    /** Closing removes only this view, because a newer one may have been opened since. */
+    private static <V extends PartitionView> V register(Map<Integer, V> views, V view) {
+        int partition = view.open().partition();
+        views.put(partition, view);
+        view.open().onClose(() -> views.remove(partition, view));
         return view;
-    }
-
-    /** Closes and unregisters only this view, because a newer one may have been opened since. */
-    public void close(BucketView view) {
-        buckets.remove(view.open().partition(), view);
-        view.open().close();
-    }
-
-    public void close(ObjectView view) {
-        objects.remove(view.open().partition(), view);
-        view.open().close();
-    }
-
-    public void close(ChunkView view) {
-        chunks.remove(view.open().partition(), view);
-        view.shardEvents().close();
-        view.open().close();
-    }
-
-    public void close(IdentityView view) {
-        identities.remove(view.open().partition(), view);
-        view.open().close();
     }
 
     private static <T> T served(@Nullable T view, int partition) {

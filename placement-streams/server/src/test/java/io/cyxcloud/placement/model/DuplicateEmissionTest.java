@@ -18,7 +18,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.EmittedOffsets;
-import io.cyxcloud.placement.runtime.SinkKey;
+import io.cyxcloud.placement.runtime.EventIds;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,7 +87,7 @@ class DuplicateEmissionTest {
         assertThat(topology.records(Topics.OBJECT_EVENTS))
                 .extracting(event ->
                         new String(
-                                event.headers().lastHeader(SinkKey.EVENT_ID_HEADER).value(),
+                                event.headers().lastHeader(EventIds.EVENT_ID_HEADER).value(),
                                 StandardCharsets.UTF_8))
                 .containsExactly("cyx.object-commands/0/2/0", "cyx.object-commands/0/3/0");
     }

@@ -3,17 +3,21 @@ package io.cyxcloud.placement.model;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.placement.runtime.AggregateKind;
+import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.runtime.FoldProcessor;
 import io.cyxcloud.placement.runtime.SinkKey;
+import io.cyxcloud.placement.runtime.SourceSeek;
 import io.cyxcloud.placement.store.StoreKeys;
+import io.cyxcloud.placement.topology.PlacementTopology;
+import io.cyxcloud.placement.topology.ServedPartitions;
 
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.processor.TaskId;
 import org.apache.kafka.streams.processor.api.MockProcessorContext;
-import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.state.KeyValueIterator;
-import org.apache.kafka.streams.state.KeyValueStore;
 
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -29,17 +33,33 @@ public final class FoldTask {
     public final int[] read;
     private final Path directory;
     private final int partition;
-    private final Supplier<Processor<byte[], byte[], SinkKey, byte[]>> processorSupplier;
-    private final KeyValueStore<Bytes, byte[]> store;
-    private Processor<byte[], byte[], SinkKey, byte[]> processor;
+    private final Supplier<FoldProcessor> processorSupplier;
+    private final AggregateKind kind;
+    private final MapStore store;
+    private FoldProcessor processor;
     private MockProcessorContext<SinkKey, byte[]> context;
 
-    @SuppressWarnings("NullAway.Init")
-    public // start() initializes the remaining fields.
-    FoldTask(
+    /** Starts a task with an empty store, wired as in the topology. */
+    static FoldTask of(
             Path directory,
-            Supplier<Processor<byte[], byte[], SinkKey, byte[]>> processorSupplier,
-            String storeName,
+            AggregateKind kind,
+            ServedPartitions served,
+            FoldLimits limits,
+            int partition,
+            List<TopicLog<?>> logs) {
+        return new FoldTask(
+                directory,
+                () -> PlacementTopology.processor(kind, served, limits, SourceSeek.UNSUPPORTED),
+                kind,
+                partition,
+                logs);
+    }
+
+    @SuppressWarnings("NullAway.Init") // start() initializes the remaining fields.
+    public FoldTask(
+            Path directory,
+            Supplier<FoldProcessor> processorSupplier,
+            AggregateKind kind,
             int partition,
             List<TopicLog<?>> logs) {
         this.directory = directory;
@@ -47,7 +67,8 @@ public final class FoldTask {
         this.partition = partition;
         this.logs = logs;
         this.read = new int[logs.size()];
-        this.store = new MapStore(storeName);
+        this.store = new MapStore(kind.store());
+        this.kind = kind;
         start();
     }
 
@@ -109,16 +130,21 @@ public final class FoldTask {
         return context.scheduledPunctuators().stream().filter(p -> !p.cancelled()).toList();
     }
 
-    /** Returns the records forwarded to a sink, and discards all forwarded records. */
-    <T> List<T> take(String sink, Topic<T> topic) {
+    /** Returns the records forwarded to a topic, and discards all forwarded records. */
+    <T> List<T> take(Topic<T> topic) {
         AvroCodec<T> codec = AvroCodec.forEvents(topic.valueType());
         List<T> out =
                 context.forwarded().stream()
-                        .filter(f -> f.childName().orElseThrow().equals(sink))
+                        .filter(f -> f.childName().orElseThrow().equals(kind.sink(topic)))
                         .map(f -> codec.decode(f.record().value()))
                         .toList();
         context.resetForwards();
         return out;
+    }
+
+    /** Returns every row of the store in a comparable form. */
+    List<String> allRows() {
+        return store.dump();
     }
 
     /** Returns the rows of the given tables in a comparable form. */

@@ -8,7 +8,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 
 import io.cyxcloud.events.chunk.PlacementEvent;
-import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
@@ -17,7 +16,6 @@ import io.cyxcloud.events.chunk.StreamEvent.NodesDown;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.node.NodeCommand;
 import io.cyxcloud.events.node.NodeCommand.DeleteShards;
-import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
@@ -27,21 +25,15 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
-import io.cyxcloud.events.value.VersionId;
-import io.cyxcloud.placement.chunk.ChunkProcessor;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
-import io.cyxcloud.placement.object.ObjectProcessor;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
-import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
 import io.cyxcloud.testkit.Seeds;
 
@@ -61,7 +53,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 
 /**
  * Model test of garbage collection, with the real processors of three object partitions and one
@@ -89,8 +80,6 @@ class GarbageModelTest {
     private static final GarbageLimits LIMITS = GarbageLimits.of(HORIZON_MS, 3 * LEASE_MS);
     private static final FoldLimits FOLDS =
             new FoldLimits(MembershipLimits.DEFAULT, LIMITS, OBJECT_PARTITIONS, 1, _ -> {});
-    private static final List<NodeId> NODES =
-            IntStream.range(0, 6).mapToObj(i -> new NodeId("n" + i)).toList();
 
     /** Suppresses the many alarms that this test logs. */
     @BeforeAll
@@ -167,10 +156,11 @@ class GarbageModelTest {
             TopicLog<ObjectCommand> log = new TopicLog<>(Topics.OBJECT_COMMANDS, p);
             commands.add(log);
             objects.add(
-                    new FoldTask(
+                    FoldTask.of(
                             directory,
-                            () -> new ObjectProcessor(new ServedPartitions(), FOLDS),
-                            PlacementTopology.OBJECT_STORE,
+                            AggregateKind.OBJECTS,
+                            new ServedPartitions(),
+                            FOLDS,
                             p,
                             List.of(log)));
         }
@@ -225,7 +215,7 @@ class GarbageModelTest {
                 }
             }
             if (ending ? step == STEPS : random.nextInt(40) == 0) {
-                Set<NodeId> silent = new TreeSet<>(NODES);
+                Set<NodeId> silent = new TreeSet<>(StreamWrites.NODES);
                 silent.removeIf(_ -> random.nextInt(3) > 0);
                 streams.append(new NodesDown(step + 1, List.copyOf(silent), nowMs), nowMs);
             }
@@ -239,7 +229,7 @@ class GarbageModelTest {
                     var _ = objects.get(p).processNext(0);
                 }
                 objects.get(p)
-                        .take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS)
+                        .take(Topics.STREAM_EVENTS)
                         .forEach(event -> streams.append(event, at));
             }
             chunks.setClock(nowMs);
@@ -268,12 +258,8 @@ class GarbageModelTest {
     }
 
     private FoldTask chunkTask(List<TopicLog<?>> inputs) {
-        return new FoldTask(
-                directory,
-                () -> new ChunkProcessor(new ServedPartitions(), FOLDS),
-                PlacementTopology.CHUNK_STORE,
-                0,
-                inputs);
+        return FoldTask.of(
+                directory, AggregateKind.CHUNKS, new ServedPartitions(), FOLDS, 0, inputs);
     }
 
     private static int partition(String key) {
@@ -287,33 +273,17 @@ class GarbageModelTest {
             TopicLog<ShardEvent> shards,
             List<ShardEvent> late) {
         StreamId stream = new StreamId(Given.id(1_000_000L + number));
-        ChunkId chunk = new ChunkId(stream, 0);
+
         long leaseEndMs = nowMs + LEASE_MS;
         boolean placed =
                 random.nextInt(10)
                         > 0; // Otherwise the writer was killed before it published the placement.
         if (placed) {
-            placements.append(
-                    new ChunkPlaced(
-                            chunk,
-                            "COMPACT",
-                            RedundancyScheme.RS_4_2,
-                            1,
-                            400,
-                            100,
-                            NODES,
-                            nowMs,
-                            leaseEndMs),
-                    nowMs);
+            placements.append(StreamWrites.placed(stream, nowMs, leaseEndMs), nowMs);
         }
-        for (int i = 0; i < NODES.size(); i++) {
-            ShardStored stored =
-                    new ShardStored(
-                            new ShardId(chunk, i),
-                            NODES.get(i),
-                            100,
-                            Bytes.EMPTY,
-                            i == 0 ? 0 : nowMs); // The first node's clock is stuck at zero.
+        for (int i = 0; i < StreamWrites.NODES.size(); i++) {
+            // The first node's clock is stuck at zero.
+            ShardStored stored = StreamWrites.stored(stream, i, i == 0 ? 0 : nowMs);
             if (i == 5 && random.nextInt(4) == 0) {
                 late.add(stored);
             } else {
@@ -332,17 +302,7 @@ class GarbageModelTest {
         StreamManifest stream =
                 new StreamManifest(
                         write.stream(), 5, 1, 5, Given.stream(1, 5).key(), 5, write.leaseEndMs());
-        ObjectVersion version =
-                new ObjectVersion(
-                        new VersionId(write.stream().value()),
-                        5,
-                        "e",
-                        nowMs,
-                        "COMPACT",
-                        Map.of(),
-                        Map.of(),
-                        Map.of(),
-                        new Streamed(List.of(stream)));
+        ObjectVersion version = StreamWrites.version(write.stream().value(), stream, nowMs);
         commands.get(partition(write.key()))
                 .append(
                         new CommitObject(
@@ -365,8 +325,7 @@ class GarbageModelTest {
             long nowMs,
             int dropOneIn,
             String hint) {
-        for (NodeCommand command :
-                chunks.take(PlacementTopology.NODE_COMMAND_SINK, Topics.NODE_COMMANDS)) {
+        for (NodeCommand command : chunks.take(Topics.NODE_COMMANDS)) {
             DeleteShards delete = (DeleteShards) command;
             boolean lost = dropOneIn > 0 && random.nextInt(dropOneIn) == 0;
             for (ShardId shard : delete.shards()) {

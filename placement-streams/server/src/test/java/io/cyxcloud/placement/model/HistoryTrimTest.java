@@ -3,11 +3,9 @@ package io.cyxcloud.placement.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.PlacementEvent;
-import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.node.NodeCommand.DeleteShards;
-import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
@@ -18,18 +16,12 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteMethod;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.events.value.VersionId;
-import io.cyxcloud.placement.chunk.ChunkProcessor;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
-import io.cyxcloud.placement.object.ObjectProcessor;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
-import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
 
 import org.junit.jupiter.api.Test;
@@ -38,17 +30,13 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /** History trims and abandoned streams, on the real processors with the default 7-day horizon. */
 final class HistoryTrimTest {
     private static final GarbageLimits LIMITS = GarbageLimits.DEFAULT;
     private static final FoldLimits FOLDS =
             new FoldLimits(MembershipLimits.DEFAULT, LIMITS, 1, 1, _ -> {});
-    private static final List<NodeId> NODES =
-            IntStream.range(0, 6).mapToObj(i -> new NodeId("n" + i)).toList();
 
     private final TopicLog<ObjectCommand> commands = new TopicLog<>(Topics.OBJECT_COMMANDS, 0);
     private final TopicLog<PlacementEvent> placements = new TopicLog<>(Topics.PLACEMENTS, 0);
@@ -61,17 +49,13 @@ final class HistoryTrimTest {
 
     HistoryTrimTest(@TempDir Path directory) {
         objects =
-                new FoldTask(
-                        directory,
-                        () -> new ObjectProcessor(served, FOLDS),
-                        PlacementTopology.OBJECT_STORE,
-                        0,
-                        List.of(commands));
+                FoldTask.of(directory, AggregateKind.OBJECTS, served, FOLDS, 0, List.of(commands));
         chunks =
-                new FoldTask(
+                FoldTask.of(
                         directory,
-                        () -> new ChunkProcessor(served, FOLDS),
-                        PlacementTopology.CHUNK_STORE,
+                        AggregateKind.CHUNKS,
+                        served,
+                        FOLDS,
                         0,
                         List.of(placements, streams));
     }
@@ -181,20 +165,7 @@ final class HistoryTrimTest {
     }
 
     private void place(int number) {
-        ChunkId chunk = new ChunkId(stream(number), 0);
-        long leaseEndMs = nowMs + 86_400_000;
-        placements.append(
-                new ChunkPlaced(
-                        chunk,
-                        "COMPACT",
-                        RedundancyScheme.RS_4_2,
-                        1,
-                        400,
-                        100,
-                        NODES,
-                        nowMs,
-                        leaseEndMs),
-                nowMs);
+        placements.append(StreamWrites.placed(stream(number), nowMs, nowMs + 86_400_000), nowMs);
     }
 
     private void put(String key, int number) {
@@ -204,16 +175,7 @@ final class HistoryTrimTest {
 
     private void restore(String key, int number, long asOfMs) {
         ObjectVersion version =
-                new ObjectVersion(
-                        new VersionId(Given.id(++commandCount)),
-                        5,
-                        "e",
-                        nowMs,
-                        "COMPACT",
-                        Map.of(),
-                        Map.of(),
-                        Map.of(),
-                        new Streamed(List.of(Given.stream(number, 5))));
+                StreamWrites.version(Given.id(++commandCount), Given.stream(number, 5), nowMs);
         commands.append(
                 new CommitObject(
                         Given.command(commandCount),
@@ -239,8 +201,7 @@ final class HistoryTrimTest {
 
     private void fold() {
         objects.drain();
-        objects.take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS)
-                .forEach(event -> streams.append(event, nowMs));
+        objects.take(Topics.STREAM_EVENTS).forEach(event -> streams.append(event, nowMs));
         chunks.setClock(nowMs);
         chunks.drain();
     }
@@ -252,7 +213,7 @@ final class HistoryTrimTest {
             chunks.punctuate(nowMs);
         }
         Set<StreamId> deleted = new HashSet<>();
-        for (var command : chunks.take(PlacementTopology.NODE_COMMAND_SINK, Topics.NODE_COMMANDS)) {
+        for (var command : chunks.take(Topics.NODE_COMMANDS)) {
             ((DeleteShards) command).shards().forEach(shard -> deleted.add(shard.chunk().stream()));
         }
         return deleted;

@@ -8,13 +8,11 @@ import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.placement.chunk.ChunkProcessor;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
-import io.cyxcloud.placement.object.ObjectProcessor;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
-import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
 import io.cyxcloud.testkit.Seeds;
 
@@ -143,27 +141,23 @@ class LostTailModelTest {
 
     private static List<StreamEvent> derive(FoldTask objects) {
         objects.drain();
-        return new ArrayList<>(
-                objects.take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS));
+        return new ArrayList<>(objects.take(Topics.STREAM_EVENTS));
     }
 
     private FoldTask objectFold() {
-        return new FoldTask(
+        return FoldTask.of(
                 directory,
-                () -> new ObjectProcessor(served, LIMITS),
-                PlacementTopology.OBJECT_STORE,
+                AggregateKind.OBJECTS,
+                new ServedPartitions(),
+                LIMITS,
                 0,
                 List.of(commands));
     }
 
     private FoldTask chunkFold() {
         FoldTask chunks =
-                new FoldTask(
-                        directory,
-                        () -> new ChunkProcessor(served, LIMITS),
-                        PlacementTopology.CHUNK_STORE,
-                        0,
-                        List.of(streamEvents));
+                FoldTask.of(
+                        directory, AggregateKind.CHUNKS, served, LIMITS, 0, List.of(streamEvents));
         chunks.drain();
         return chunks;
     }

@@ -38,12 +38,17 @@ import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.placement.chunk.ChunkProcessor;
+import io.cyxcloud.placement.chunk.ChunkAggregate;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.runtime.Aggregate;
+import io.cyxcloud.placement.runtime.AggregateKind;
+import io.cyxcloud.placement.runtime.EmittedOffsets;
+import io.cyxcloud.placement.runtime.FoldContext;
 import io.cyxcloud.placement.runtime.FoldLimits;
-import io.cyxcloud.placement.topology.PlacementTopology;
+import io.cyxcloud.placement.runtime.FoldProcessor;
+import io.cyxcloud.placement.runtime.SourceSeek;
 import io.cyxcloud.placement.topology.ServedPartitions;
 import io.cyxcloud.testkit.Seeds;
 
@@ -63,6 +68,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -255,14 +261,24 @@ class NodeFailureModelTest {
     }
 
     private FoldTask task(ServedPartitions here) {
+        FoldLimits limits = new FoldLimits(MembershipLimits.DEFAULT, LIMITS, 1, 1, _ -> {});
+        Function<FoldContext, Aggregate<?>> withShortSteps =
+                context ->
+                        new ChunkAggregate(
+                                context,
+                                limits,
+                                CHUNKS_PER_STEP_MAX,
+                                unavailable -> here.openChunks(0, context.rows(), unavailable));
         return new FoldTask(
                 directory,
                 () ->
-                        new ChunkProcessor(
-                                here,
-                                new FoldLimits(MembershipLimits.DEFAULT, LIMITS, 1, 1, _ -> {}),
-                                CHUNKS_PER_STEP_MAX),
-                PlacementTopology.CHUNK_STORE,
+                        FoldProcessor.live(
+                                AggregateKind.CHUNKS,
+                                withShortSteps,
+                                here.evidence(),
+                                SourceSeek.UNSUPPORTED,
+                                EmittedOffsets.NONE),
+                AggregateKind.CHUNKS,
                 0,
                 List.of(placements, shards, streams));
     }
@@ -279,8 +295,7 @@ class NodeFailureModelTest {
     }
 
     private void collectEvents(FoldTask task, String hint) {
-        for (ChunkEvent original :
-                task.take(PlacementTopology.CHUNK_EVENT_SINK, Topics.CHUNK_EVENTS)) {
+        for (ChunkEvent original : task.take(Topics.CHUNK_EVENTS)) {
             ChunkEvent event = withoutLayout(original);
             List<ChunkEvent> before =
                     emitted.computeIfAbsent(event.chunk(), _ -> new ArrayList<>());

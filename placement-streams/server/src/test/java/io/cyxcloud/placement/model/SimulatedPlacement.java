@@ -167,7 +167,8 @@ public final class SimulatedPlacement implements CommandLog, EndOffsetSource {
             CommandTimestamp at = new CommandTimestamp(nowMs, open.applied() + 1);
             open.write(() -> {
                 tables.store(command, before, after, at);
-                rows.putPosition(0, at.offset(), at.timeMs());
+                rows.putTimeMs(at.timeMs());
+                rows.putPosition(0, at.offset(), 0);
                 tables.versions()
                         .history()
                         .purge(at.timeMs() - horizonMs, HistoryTables.PURGED_PER_COMMAND_MAX);
@@ -179,7 +180,7 @@ public final class SimulatedPlacement implements CommandLog, EndOffsetSource {
 
     private static <R> long publish(OpenPartition<R> open, Rows rows, R reply) {
         long offset = open.applied() + 1;
-        rows.putPosition(0, offset);
+        rows.putPosition(0, offset, 0);
         open.publish(offset, reply);
         return offset;
     }

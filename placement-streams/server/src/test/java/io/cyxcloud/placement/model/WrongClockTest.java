@@ -40,12 +40,11 @@ import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
-import io.cyxcloud.placement.object.ObjectProcessor;
 import io.cyxcloud.placement.object.ObjectView;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.runtime.PartitionHistory;
-import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
 
 import org.junit.jupiter.api.Test;
@@ -68,15 +67,10 @@ class WrongClockTest {
     private final TopicLog<ObjectCommand> log = new TopicLog<>(Topics.OBJECT_COMMANDS, 0);
     private final FoldTask task;
     private long number;
+    private CommandId lastCommand = Given.command(0);
 
     WrongClockTest(@TempDir Path directory) {
-        task =
-                new FoldTask(
-                        directory,
-                        () -> new ObjectProcessor(served, LIMITS),
-                        PlacementTopology.OBJECT_STORE,
-                        0,
-                        List.of(log));
+        task = FoldTask.of(directory, AggregateKind.OBJECTS, served, LIMITS, 0, List.of(log));
     }
 
     @Test
@@ -100,11 +94,10 @@ class WrongClockTest {
     @Test
     void releasesAndWatermarksDoNotCarryTheWrongTime() {
         put(T0, T0);
-        var _ = task.take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS);
+        var _ = task.take(Topics.STREAM_EVENTS);
         tick(T0 + YEAR);
         put(T0 + HOUR, T0 + YEAR + HOUR);
-        List<StreamEvent> events =
-                task.take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS);
+        List<StreamEvent> events = task.take(Topics.STREAM_EVENTS);
         assertThat(events)
                 .usingRecursiveFieldByFieldElementComparatorIgnoringFields("offset", "checksum")
                 .contains(new ObjectWatermark(0, 1, T0 + HOUR + 1));
@@ -178,9 +171,9 @@ class WrongClockTest {
         assertThat(view().history().logMs()).isEqualTo(T0 + 400);
         assertThat(asOf(T0 + 250)).isEqualTo(first);
         assertThat(asOf(T0 + 350)).isEqualTo(second);
-        assertThat(task.take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS)).isEmpty();
+        assertThat(task.take(Topics.STREAM_EVENTS)).isEmpty();
         tick(T0 + 500);
-        assertThat(task.take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS))
+        assertThat(task.take(Topics.STREAM_EVENTS))
                 .usingRecursiveFieldByFieldElementComparatorIgnoringFields("offset", "checksum")
                 .containsExactly(new ObjectWatermark(0, 1, T0 + 500));
     }
@@ -222,6 +215,7 @@ class WrongClockTest {
 
     private void fold(ObjectCommand command, long stampMs) {
         log.append(command, stampMs);
+        lastCommand = command.commandId();
         task.drain();
     }
 
@@ -242,6 +236,6 @@ class WrongClockTest {
     }
 
     private ObjectReply lastReply() {
-        return view().open().outcome(view().open().applied()).orElseThrow();
+        return view().open().outcome(view().open().applied(), lastCommand).orElseThrow();
     }
 }

@@ -145,7 +145,7 @@ class HistoryTablesTest {
         assertThat(history.completeFromMs()).as("nothing was due").isZero();
         history.purge(20, HistoryTables.PURGED_PER_COMMAND_MAX);
         assertThat(new HistoryTables(new Rows(store)).completeFromMs()).isEqualTo(20);
-        rows().putPosition(0, 100, 100);
+        rows().putTimeMs(100);
         assertThat(view(1_000).history()).isEqualTo(new PartitionHistory(100, 20));
         assertThat(view(10).history()).isEqualTo(new PartitionHistory(100, 90));
         assertThat(versionAt("a", 20)).isEqualTo(20);

@@ -28,6 +28,7 @@ import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.model.RandomCommands;
 import io.cyxcloud.placement.model.RandomIdentities;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
 import io.cyxcloud.placement.topology.PlacementTopology;
@@ -162,9 +163,10 @@ class ReplayedPartitionTest {
             case 2 -> commitStreamed(number);
             case 3 -> pipe(Topics.IDENTITY_COMMANDS, identities.command(number));
             default -> {
-                pipe(Topics.OBJECT_COMMANDS, commands.command(number));
+                ObjectCommand command = commands.command(number);
+                pipe(Topics.OBJECT_COMMANDS, command);
                 var open = served.object(0).open();
-                open.outcome(open.applied()).ifPresent(commands::remember);
+                open.outcome(open.applied(), command.commandId()).ifPresent(commands::remember);
             }
         }
     }
@@ -267,7 +269,7 @@ class ReplayedPartitionTest {
     private PartitionDigest replayed(MetadataTable table, String name) throws Exception {
         StandaloneRocksStore rows = new StandaloneRocksStore(directory.resolve(name));
         try (ReplayedPartition partition = new ReplayedPartition(table, 0, rows, LIMITS)) {
-            for (String topic : ReplayedPartition.topics(table)) {
+            for (String topic : AggregateKind.of(table).inputs()) {
                 requireNonNull(log.getOrDefault(topic, List.of())).forEach(partition::fold);
             }
             return partition.digest();

@@ -6,10 +6,14 @@ import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.object.core.Given;
 
 import org.junit.jupiter.api.Test;
 
 class ReplyCacheTest {
+    private static final CommandId COMMAND = Given.command(1);
+
     private final ReplyCache<ObjectReply> outcomes =
             new ReplyCache<>(AvroCodec.strict(ObjectReply.class));
 
@@ -19,15 +23,16 @@ class ReplyCacheTest {
 
     @Test
     void keepsRecentRepliesWithoutConfusingOffsets() {
-        assertThat(outcomes.find(0)).isNull();
+        assertThat(outcomes.find(0, COMMAND)).isNull();
         for (long offset = 0; offset <= ReplyCache.COUNT_MAX; offset++) {
-            outcomes.put(offset, null, reply(offset));
+            outcomes.put(offset, COMMAND, reply(offset));
         }
 
-        assertThat(outcomes.find(1)).isEqualTo(reply(1));
-        assertThat(outcomes.find(ReplyCache.COUNT_MAX)).isEqualTo(reply(ReplyCache.COUNT_MAX));
-        assertThat(outcomes.find(0)).isNull();
-        assertThat(outcomes.find(ReplyCache.COUNT_MAX + 1)).isNull();
-        assertThat(outcomes.find(-1)).isNull();
+        assertThat(outcomes.find(1, COMMAND)).isEqualTo(reply(1));
+        assertThat(outcomes.find(ReplyCache.COUNT_MAX, COMMAND))
+                .isEqualTo(reply(ReplyCache.COUNT_MAX));
+        assertThat(outcomes.find(0, COMMAND)).isNull();
+        assertThat(outcomes.find(ReplyCache.COUNT_MAX + 1, COMMAND)).isNull();
+        assertThat(outcomes.find(-1, COMMAND)).isNull();
     }
 }

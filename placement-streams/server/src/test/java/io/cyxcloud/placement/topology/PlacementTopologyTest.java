@@ -184,7 +184,8 @@ class PlacementTopologyTest {
 
         ObjectView view = served.object(0);
         assertThat(view.open().applied()).isEqualTo(1);
-        assertThat(view.open().outcome(1)).containsInstanceOf(ObjectWritten.class);
+        assertThat(view.open().outcome(1, Given.command(2)))
+                .containsInstanceOf(ObjectWritten.class);
         assertThat(((ObjectRow) requireNonNull(view.version(Given.BUCKET, "b", null))).version())
                 .isEqualTo(Given.version(2, 1));
         List<TestRecord<byte[], byte[]>> events = records(Topics.OBJECT_EVENTS);
@@ -210,8 +211,8 @@ class PlacementTopologyTest {
                 new FenceBucket(Given.command(2), Given.BUCKET, Given.deletion(1)));
         commit(3, "b");
         var open = served.object(0).open();
-        assertThat(open.outcome(1)).contains(new PartitionFenced(false));
-        assertThat(open.outcome(2))
+        assertThat(open.outcome(1, Given.command(2))).contains(new PartitionFenced(false));
+        assertThat(open.outcome(2, Given.command(3)))
                 .hasValueSatisfying(reply ->
                         assertThat(((ObjectRejected) reply).reason())
                                 .isEqualTo(Rejection.BUCKET_FENCED));
@@ -280,8 +281,8 @@ class PlacementTopologyTest {
                 .pipeInput(new byte[16], new byte[] {1, 2, 3});
         commit(1, "a");
         var open = served.object(0).open();
-        assertThat(open.outcome(0)).containsInstanceOf(ObjectRejected.class);
-        assertThat(open.outcome(1)).containsInstanceOf(ObjectWritten.class);
+        assertThat(open.outcome(0, Given.command(0))).containsInstanceOf(ObjectRejected.class);
+        assertThat(open.outcome(1, Given.command(1))).containsInstanceOf(ObjectWritten.class);
     }
 
     @Test
@@ -314,9 +315,10 @@ class PlacementTopologyTest {
 
         IdentityView view = served.identity(0);
         assertThat(view.users()).singleElement().satisfies(u -> assertThat(u.keys()).hasSize(1));
-        assertThat(view.open().outcome(2)).isEqualTo(view.open().outcome(0));
+        assertThat(view.open().outcome(2, create.commandId()))
+                .isEqualTo(view.open().outcome(0, create.commandId()));
         assertThat(view.findReply(Given.command(1)))
-                .isEqualTo(view.open().outcome(0).orElseThrow());
+                .isEqualTo(view.open().outcome(0, create.commandId()).orElseThrow());
         List<TestRecord<byte[], byte[]>> events = records(Topics.IDENTITY_EVENTS);
         assertThat(events).hasSize(2);
         assertThat(events.getLast().key()).isEqualTo(RecordKeys.ofText(accessKey));
@@ -546,14 +548,15 @@ class PlacementTopologyTest {
     void aCommitAfterTheLeaseIsRejected() {
         advanceTo(T0 + 500); // the next command is stamped T0 + 1,000
         commitStream(1, "k", T0 + 999);
-        assertThat(served.object(0).open().outcome(1))
+        assertThat(served.object(0).open().outcome(1, Given.command(1)))
                 .hasValueSatisfying(reply -> {
                     assertThat(((ObjectRejected) reply).reason())
                             .isEqualTo(Rejection.LEASE_EXPIRED);
                     assertThat(((ObjectRejected) reply).logMs()).isEqualTo(T0 + 1_000);
                 });
         commitStream(2, "k", T0 + 1_000);
-        assertThat(served.object(0).open().outcome(2)).containsInstanceOf(ObjectWritten.class);
+        assertThat(served.object(0).open().outcome(2, Given.command(2)))
+                .containsInstanceOf(ObjectWritten.class);
     }
 
     @Test

@@ -159,21 +159,42 @@ public final class StreamFold {
                 limits);
     }
 
-    /** Returns the row for a stream that is known only from a shard event. */
-    public static StreamRow unplaced(long atMs, GarbageLimits limits) {
+    /**
+     * Returns the row for a stream whose placement has not been folded. Its lease cannot count from
+     * the reported time, because a node's clock may be years behind, nor from a watermark that may
+     * be lagging. It starts at the first current watermark after that time; see {@link
+     * #leaseStarted}. A placement later supplies the real lease.
+     *
+     * @param reportedMs the time in the event that named the stream, Unix ms
+     */
+    public static StreamRow unplaced(long reportedMs) {
+        return StreamRow.EMPTY.withDue(Math.max(1, reportedMs));
+    }
+
+    /** Returns whether the stream is {@link #unplaced} and its lease has not started. */
+    static boolean awaitsLease(StreamRow row) {
+        return row.phase() == StreamPhase.KEPT
+                && !row.placed()
+                && row.sources().isEmpty()
+                && row.leaseEndMs() == 0;
+    }
+
+    /** Starts the lease of a stream that {@link #awaitsLease}. */
+    static StreamRow leaseStarted(StreamRow row, long nowMs, GarbageLimits limits) {
+        long leaseEndMs = nowMs + limits.unplacedMs();
         return withNextDueTime(
                 new StreamRow(
                         List.of(),
                         List.of(),
                         0,
-                        atMs + limits.unplacedMs(),
+                        leaseEndMs,
                         false,
                         0,
                         0,
                         StreamPhase.KEPT,
                         0,
                         0,
-                        List.of(),
+                        row.nodes(),
                         0),
                 limits);
     }
@@ -199,7 +220,7 @@ public final class StreamFold {
                 boolean committed =
                         !row.sources()
                                 .isEmpty(); // also checked if released, because it is readable
-                                            // during the history window
+                // during the history window
                 yield committed && row.checkMs() > 0 && row.checkMs() <= nowMs
                         ? Due.CHECK
                         : Due.NOTHING;

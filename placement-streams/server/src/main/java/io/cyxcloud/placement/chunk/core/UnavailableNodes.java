@@ -2,7 +2,9 @@ package io.cyxcloud.placement.chunk.core;
 
 import io.cyxcloud.events.value.NodeId;
 
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The nodes whose shards are unavailable, and the nodes whose shards are available but must be
@@ -29,9 +31,15 @@ public record UnavailableNodes(Set<NodeId> down, Set<NodeId> draining) {
         return !down.contains(node) && !draining.contains(node);
     }
 
-    /** Returns whether the node's status differs from its status in {@code before}. */
-    public boolean differsFor(NodeId node, UnavailableNodes before) {
-        return down.contains(node) != before.down.contains(node)
-                || draining.contains(node) != before.draining.contains(node);
+    /** Returns the nodes whose status differs from their status in {@code before}. */
+    public List<NodeId> changedSince(UnavailableNodes before) {
+        return Stream.of(down, draining, before.down, before.draining)
+                .flatMap(Set::stream)
+                .distinct()
+                .filter(node ->
+                        down.contains(node) != before.down.contains(node)
+                                || draining.contains(node) != before.draining.contains(node))
+                .sorted()
+                .toList();
     }
 }

@@ -183,7 +183,7 @@ class StreamFoldTest {
 
     @Test
     void unplacedShardHasLongerGracePeriod() {
-        row = StreamFold.unplaced(100, LIMITS);
+        row = StreamFold.leaseStarted(StreamFold.unplaced(100), 100, LIMITS);
         assertThat(dueAt(9_100)).isEqualTo(Due.NOTHING);
         assertThat(dueAt(9_101)).isEqualTo(Due.DELETE);
         place(LEASE_END);

@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.WriteCondition.Always;
-import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.model.FoldTask;
 import io.cyxcloud.placement.model.TopicLog;
-import io.cyxcloud.placement.object.ObjectProcessor;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
@@ -22,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.List;
 
-class GuardedProcessorTest {
+class FoldProcessorTest {
     private static final FoldLimits LIMITS =
             new FoldLimits(MembershipLimits.DEFAULT, GarbageLimits.DEFAULT, 1, 1, _ -> {});
 
@@ -31,21 +29,20 @@ class GuardedProcessorTest {
     private final FoldTask task;
     private long soughtOffset;
 
-    GuardedProcessorTest(@TempDir Path directory) {
+    FoldProcessorTest(@TempDir Path directory) {
         task =
                 new FoldTask(
                         directory,
                         () ->
-                                new GuardedProcessor(
-                                        new ObjectProcessor(served, LIMITS),
-                                        MetadataTable.OBJECTS,
-                                        PlacementTopology.OBJECT_STORE,
+                                PlacementTopology.processor(
+                                        AggregateKind.OBJECTS,
                                         served,
+                                        LIMITS,
                                         (_, offset) -> {
                                             soughtOffset = offset;
                                             return true;
                                         }),
-                        PlacementTopology.OBJECT_STORE,
+                        AggregateKind.OBJECTS,
                         0,
                         List.of(log));
         append(10, 11, 12);
@@ -114,7 +111,7 @@ class GuardedProcessorTest {
                 .contains("cyx.object-commands-0", "offset 2");
         assertThat(has(12)).as("an acknowledged write stays readable").isTrue();
         assertThat(has(23)).isFalse();
-        assertThat(served.object(0).open().outcome(3)).isEmpty();
+        assertThat(served.object(0).open().outcome(3, Given.command(23))).isEmpty();
         assertThat(served.object(0).open().whenApplied(3)).isCompleted();
     }
 

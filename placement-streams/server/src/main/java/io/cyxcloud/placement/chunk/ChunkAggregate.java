@@ -1,0 +1,207 @@
+package io.cyxcloud.placement.chunk;
+
+import io.cyxcloud.events.chunk.PlacementEvent;
+import io.cyxcloud.events.chunk.ShardEvent;
+import io.cyxcloud.events.chunk.StreamEvent;
+import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
+import io.cyxcloud.events.chunk.StreamEvent.NodesDown;
+import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
+import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.state.StreamPhase;
+import io.cyxcloud.events.state.StreamRow;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.chunk.core.ChunkDecider;
+import io.cyxcloud.placement.chunk.core.ChunkDecision;
+import io.cyxcloud.placement.chunk.core.GarbageDecider;
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.placement.chunk.core.StreamFold;
+import io.cyxcloud.placement.chunk.core.UnavailableNodes;
+import io.cyxcloud.placement.runtime.Aggregate;
+import io.cyxcloud.placement.runtime.Change;
+import io.cyxcloud.placement.runtime.FoldContext;
+import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.runtime.InputRecord;
+import io.cyxcloud.placement.runtime.OnDemandPunctuator;
+import io.cyxcloud.placement.runtime.OpenPartition;
+import io.cyxcloud.placement.runtime.Output;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Connects {@link ChunkDecider} and {@link StreamFold} to the tables of one chunk partition.
+ * Punctuators run garbage collection and node scans in small steps. The wall clock schedules those
+ * steps and timestamps outgoing records, but is never stored. Confined to the task's thread.
+ */
+public final class ChunkAggregate implements Aggregate<Void> {
+    /** At about 10 ms per step, this scans 5,000 chunks per second alongside regular writes. */
+    public static final int SCANNED_CHUNKS_PER_STEP_MAX = 500;
+
+    private static final Duration SCAN_TICK = Duration.ofMillis(100);
+    private static final Duration SWEEP_TICK = Duration.ofMillis(500);
+    private static final Logger LOG = LoggerFactory.getLogger(ChunkAggregate.class);
+
+    private final FoldContext context;
+    private final GarbageLimits limits;
+    private final List<Input<?, Void>> inputs;
+    private final ChunkTables tables;
+    private final ObjectWatermarks watermarks;
+    private final ReceivedReferences references;
+    private final NodeScanner nodes;
+    private final TrimScan trims;
+    private final ChunkView view;
+    private final OnDemandPunctuator sweepPunctuator;
+    private final OnDemandPunctuator scanPunctuator;
+
+    /**
+     * Opens a partition.
+     *
+     * @param openView opens the partition's view, given the source of the unavailable nodes
+     */
+    public ChunkAggregate(
+            FoldContext context,
+            FoldLimits limits,
+            int scannedChunksPerStepMax,
+            Function<Supplier<UnavailableNodes>, ChunkView> openView) {
+        this.context = context;
+        this.limits = limits.garbage();
+        this.inputs =
+                List.of(
+                        new Input<>(
+                                RecordDecoder.strict(
+                                        Topics.PLACEMENTS, limits::chunkPartitionCount),
+                                this::decidePlacement),
+                        new Input<>(
+                                RecordDecoder.strict(
+                                        Topics.SHARD_EVENTS, limits::chunkPartitionCount),
+                                this::decideShardEvent),
+                        new Input<>(
+                                RecordDecoder.strict(
+                                        Topics.STREAM_EVENTS, limits::chunkPartitionCount),
+                                (event, _) -> change(() -> fold(event), List::of)));
+        this.tables = new ChunkTables(context.rows());
+        this.watermarks = new ObjectWatermarks(tables);
+        this.references = new ReceivedReferences(context.rows(), context.evidence());
+        this.nodes = new NodeScanner(tables, scannedChunksPerStepMax);
+        this.trims = new TrimScan(context.rows(), tables);
+        this.view = openView.apply(nodes::unavailable);
+        this.sweepPunctuator = context.punctuator(SWEEP_TICK, this::sweepStep);
+        this.scanPunctuator = context.punctuator(SCAN_TICK, _ -> scanStep());
+        wakePunctuators();
+    }
+
+    @Override
+    public List<Input<?, Void>> inputs() {
+        return inputs;
+    }
+
+    @Override
+    public List<OpenPartition<Void>> progress() {
+        return List.of(view.open(), view.shardEvents());
+    }
+
+    private Change<Void> decidePlacement(PlacementEvent event, InputRecord at) {
+        return change(decider().decide(tables, event), at);
+    }
+
+    private Change<Void> decideShardEvent(ShardEvent event, InputRecord at) {
+        return change(decider().decide(tables, event, context.wallClockMs()), at);
+    }
+
+    private void fold(StreamEvent event) {
+        switch (event) {
+            case ObjectWatermark watermark -> {
+                if (references.accepts(watermark)) {
+                    watermarks.apply(watermark);
+                }
+            }
+            case NodesDown nodesDown -> nodes.apply(nodesDown);
+            case HistoryTrimmed trim -> trims.apply(trim);
+            case StreamEvent.ForStream ofStream -> {
+                references.add(ofStream);
+                StreamRow before = tables.stream(ofStream.stream());
+                StreamRow after =
+                        StreamFold.apply(
+                                before == null ? StreamRow.EMPTY : before, ofStream, limits);
+                if (after.phase() != StreamPhase.KEPT && !after.owners().isEmpty()) {
+                    LOG.error(
+                            "stream {} is referenced although it was released", ofStream.stream());
+                }
+                tables.replace(ofStream.stream(), before, after);
+            }
+        }
+    }
+
+    private boolean sweepStep(long wallClockMs) {
+        if (isDeletionHeld()) {
+            return false; // A reconciliation restarts this task.
+        }
+        var decider =
+                new GarbageDecider(
+                        limits,
+                        nodes.unavailable(),
+                        watermarks.passedMs(wallClockMs),
+                        watermarks.isCurrent(wallClockMs));
+        ChunkOutputs outputs = newOutputs();
+        context.apply(change(() -> GarbageSweep.step(tables, decider, outputs), outputs::toList));
+        return tables.mayHaveDue(watermarks.timeMs());
+    }
+
+    private boolean scanStep() {
+        ChunkOutputs outputs = newOutputs();
+        context.apply(change(() -> nodes.step(decider(), outputs), outputs::toList));
+        context.apply(change(trims::step, List::of));
+        return nodes.hasWork() || trims.isPending();
+    }
+
+    private Change<Void> change(ChunkDecision decision, InputRecord at) {
+        return change(
+                () -> tables.store(decision),
+                () -> {
+                    ChunkOutputs outputs = newOutputs();
+                    outputs.addEvents(decision.events(), at);
+                    outputs.addCopyChanges(decision);
+                    return outputs.toList();
+                });
+    }
+
+    private Change<Void> change(Runnable store, Supplier<List<Output>> outputs) {
+        Runnable storeAndWake =
+                () -> {
+                    store.run();
+                    wakePunctuators();
+                };
+        return new Change<>(storeAndWake, outputs);
+    }
+
+    /**
+     * Schedules the punctuators that have work. Work becomes due only when rows change, since log
+     * time is stored in a row too.
+     */
+    private void wakePunctuators() {
+        if (tables.mayHaveDue(watermarks.timeMs())) {
+            sweepPunctuator.wake();
+        }
+        if (nodes.hasWork() || trims.isPending()) {
+            scanPunctuator.wake();
+        }
+    }
+
+    private ChunkDecider decider() {
+        return new ChunkDecider(limits, nodes.unavailable(), trims.latest(), watermarks.timeMs());
+    }
+
+    private ChunkOutputs newOutputs() {
+        return new ChunkOutputs(context.partition(), context.wallClockMs(), isDeletionHeld());
+    }
+
+    /** After the log has lost records, live data may look like garbage. */
+    private boolean isDeletionHeld() {
+        return context.evidence().finding().isPresent();
+    }
+}

@@ -1,0 +1,47 @@
+package io.cyxcloud.placement.chunk.core;
+
+import io.cyxcloud.events.chunk.ChunkEvent;
+import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.state.ChunkRow;
+import io.cyxcloud.events.state.StreamRow;
+import io.cyxcloud.events.value.ChunkId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * The changes to one chunk, and the messages that follow from them.
+ *
+ * @param row the chunk's new row; null if it is unchanged
+ * @param stream the change to the row of the chunk's stream; null if there is none
+ * @param surplus copies to retire. The row changes only when the ShardRetired event is consumed,
+ *     which orders it with the nodes' own events and protects a shard's last copy. Until then the
+ *     event may be emitted again, which is harmless.
+ * @param deletions copies that their nodes must delete
+ */
+public record ChunkDecision(
+        ChunkId chunk,
+        @Nullable ChunkRow row,
+        @Nullable StreamChange stream,
+        List<ChunkEvent> events,
+        List<ShardHolder> surplus,
+        List<ShardHolder> deletions) {
+    /**
+     * A change to a stream's row.
+     *
+     * @param before null if the stream had no row
+     */
+    public record StreamChange(@Nullable StreamRow before, StreamRow after) {}
+
+    public ChunkDecision {
+        events = List.copyOf(events);
+        surplus = List.copyOf(surplus);
+        deletions = List.copyOf(deletions);
+    }
+
+    /** Returns a decision that involves neither the stream nor any copy. */
+    static ChunkDecision of(ChunkId chunk, @Nullable ChunkRow row, List<ChunkEvent> events) {
+        return new ChunkDecision(chunk, row, null, events, List.of(), List.of());
+    }
+}

@@ -1,0 +1,23 @@
+package io.cyxcloud.placement.chunk.core;
+
+import io.cyxcloud.events.state.ChunkRow;
+import io.cyxcloud.events.state.StreamRow;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.StreamId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/** Read access to the rows of one chunk partition. The rows do not change during a decision. */
+public interface ChunkState {
+    /** A chunk's index in its stream, and its row. */
+    record Chunk(int index, ChunkRow row) {}
+
+    @Nullable ChunkRow chunk(ChunkId chunk);
+
+    /** Returns up to {@code countMax} chunks of a stream, starting at index {@code first}. */
+    List<Chunk> chunks(StreamId stream, int first, int countMax);
+
+    @Nullable StreamRow stream(StreamId stream);
+}

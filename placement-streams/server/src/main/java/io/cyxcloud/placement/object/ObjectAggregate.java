@@ -1,0 +1,252 @@
+package io.cyxcloud.placement.object;
+
+import io.cyxcloud.events.chunk.StreamEvent;
+import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
+import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
+import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.notification.ObjectNotification;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
+import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.clock.core.PartitionClock;
+import io.cyxcloud.placement.clock.core.SenderTime;
+import io.cyxcloud.placement.object.core.NotificationDeriver;
+import io.cyxcloud.placement.object.core.ObjectDecider;
+import io.cyxcloud.placement.object.core.ObjectFold;
+import io.cyxcloud.placement.object.core.ObjectState;
+import io.cyxcloud.placement.object.core.StreamLease;
+import io.cyxcloud.placement.object.core.StreamReferences;
+import io.cyxcloud.placement.runtime.Aggregate;
+import io.cyxcloud.placement.runtime.Change;
+import io.cyxcloud.placement.runtime.EmittedOffsets;
+import io.cyxcloud.placement.runtime.FoldContext;
+import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.runtime.InputRecord;
+import io.cyxcloud.placement.runtime.OpenPartition;
+import io.cyxcloud.placement.runtime.Output;
+import io.cyxcloud.placement.runtime.OutputTopic;
+import io.cyxcloud.placement.runtime.SinkKey;
+import io.cyxcloud.placement.runtime.core.Decision;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Connects {@link ObjectDecider} and {@link ObjectFold} to the tables of one object partition. It
+ * runs on log time; see {@link PartitionClock}. Confined to the task's thread.
+ */
+public final class ObjectAggregate implements Aggregate<ObjectReply> {
+    private static final OutputTopic<ObjectEvent> EVENTS = new OutputTopic<>(Topics.OBJECT_EVENTS);
+    private static final OutputTopic<StreamEvent> STREAM_EVENTS =
+            new OutputTopic<>(Topics.STREAM_EVENTS);
+    private static final OutputTopic<ObjectNotification> NOTIFICATIONS =
+            new OutputTopic<>(Topics.NOTIFICATIONS);
+
+    /** A command with the state that it was decided on, and the events derived from it. */
+    private record Decided(
+            ObjectCommand command,
+            InputRecord at,
+            PartitionClock clock,
+            ObjectState before,
+            List<ObjectEvent> events,
+            List<StreamEvent> streamEvents) {}
+
+    private final FoldContext context;
+    private final FoldLimits limits;
+    private final ObjectView view;
+    private final RecordDecoder<ObjectCommand> commands;
+    private final ObjectTables tables;
+    private final HistoryTables history;
+    private final ClockTable clocks;
+    private final SentReferences references;
+    private EmittedOffsets.@Nullable Origin lastNotified;
+    private long lastWatermarkMs;
+    private long idleSinceMs;
+
+    public ObjectAggregate(FoldContext context, FoldLimits limits, ObjectView view) {
+        this.context = context;
+        this.limits = limits;
+        this.view = view;
+        this.commands = RecordDecoder.strict(Topics.OBJECT_COMMANDS, limits::objectPartitionCount);
+        this.tables = new ObjectTables(context.rows());
+        this.history = tables.versions().history();
+        this.clocks = new ClockTable(context.rows(), view.open());
+        this.references = new SentReferences(context.rows(), limits.chunkPartitionCount());
+        context.schedule(
+                Duration.ofMillis(limits.garbage().watermarkIntervalMs()), this::sendTickWhenIdle);
+        if (view.open().applied() >= 0) {
+            // The resulting watermark lets the chunk partitions verify their references.
+            limits.sendIdleTick().accept(context.partition());
+        }
+    }
+
+    @Override
+    public List<Input<?, ObjectReply>> inputs() {
+        return List.of(new Input<>(commands, this::decide));
+    }
+
+    @Override
+    public List<OpenPartition<ObjectReply>> progress() {
+        return List.of(view.open());
+    }
+
+    @Override
+    public ObjectReply undecodableReply() {
+        return new ObjectRejected(Rejection.INVALID_ARGUMENT, "the command cannot be decoded");
+    }
+
+    private Change<ObjectReply> decide(ObjectCommand sent, InputRecord record) {
+        idleSinceMs = context.wallClockMs();
+        PartitionClock clock = clocks.current().apply(sent, record.timestampMs());
+        // Derived records must not carry a timestamp that log time has not accepted.
+        InputRecord at = clock.isJumpUnconfirmed() ? record.withTimestamp(clock.timeMs()) : record;
+        ObjectCommand command = SenderTime.correct(sent, clock.expiryMs());
+        long leaseMs = clock.leaseMs(command);
+        ObjectState before = tables.load(command);
+        Decision<ObjectEvent, ObjectReply> decision =
+                StreamLease.guardRestore(
+                        StreamLease.guard(
+                                ObjectDecider.decide(before, command, clock.expiryMs()),
+                                command,
+                                leaseMs),
+                        command,
+                        history.trimmedBeforeMs() - clock.historyMs() + leaseMs);
+        List<ObjectEvent> events = decision.events();
+        List<StreamEvent> streamEvents =
+                StreamReferences.derive(
+                        before,
+                        events,
+                        StreamReferences.needsParts(events) ? tables.allParts(command) : List.of(),
+                        new StreamReferences.CommandPosition(
+                                at.partition(), at.offset(), clock.timeMs()));
+        ObjectState after = ObjectFold.apply(before, events);
+        Decided decided = new Decided(command, at, clock, before, events, streamEvents);
+        return new Change<>(
+                sent.commandId(),
+                decision.reply(),
+                () -> store(decided, after),
+                () -> outputs(decided));
+    }
+
+    private void store(Decided decided, ObjectState after) {
+        ObjectCommand command = decided.command();
+        long historyMs = decided.clock().historyMs();
+        tables.store(
+                command,
+                decided.before(),
+                after,
+                new CommandTimestamp(historyMs, decided.at().offset()));
+        references.add(decided.streamEvents());
+        // Write the time before the rows that depend on it. Readers use the opposite order.
+        clocks.store(decided.clock());
+        if (command instanceof TrimHistory trim) {
+            history.trim(historyMs - trim.keepMs());
+        }
+        history.purge(
+                historyMs - limits.garbage().horizonMs(),
+                command instanceof IdleTick || command instanceof TrimHistory
+                        ? HistoryTables.PURGED_PER_TICK_MAX
+                        : HistoryTables.PURGED_PER_COMMAND_MAX);
+    }
+
+    /** Trims and watermarks come last, so that chunk partitions first see the events they cover. */
+    private List<Output> outputs(Decided decided) {
+        List<Output> outputs = new ArrayList<>(streamEvents(decided.streamEvents(), decided.at()));
+        outputs.addAll(EVENTS.events(decided.events(), decided.at()));
+        if (decided.command() instanceof ForKey command) {
+            outputs.addAll(notifications(command, decided));
+        }
+        if (decided.command() instanceof TrimHistory) {
+            outputs.add(
+                    trim(
+                            history.trimmedBeforeMs() - decided.clock().row().shiftMs(),
+                            decided.at()));
+        }
+        outputs.addAll(watermarks(decided.clock().timeMs(), decided.at()));
+        return outputs;
+    }
+
+    private static List<Output> streamEvents(List<StreamEvent> events, InputRecord at) {
+        List<Output> outputs = new ArrayList<>();
+        for (int i = 0; i < events.size(); i++) {
+            if (events.get(i) instanceof StreamEvent.ForStream event) {
+                SinkKey key = new SinkKey(SinkKey.BY_KEY, RecordKeys.ofStream(event.stream()));
+                outputs.add(STREAM_EVENTS.record(key, event, at.timestampMs(), at.eventId(i)));
+            }
+        }
+        return outputs;
+    }
+
+    /**
+     * Returns the notifications that were not emitted before. A reconciliation derives all events
+     * again, but must not repeat old notifications.
+     */
+    private List<Output> notifications(ForKey command, Decided decided) {
+        InputRecord at = decided.at();
+        List<ObjectNotification> notifications =
+                NotificationDeriver.derive(
+                        decided.before(),
+                        command,
+                        decided.events(),
+                        at.offset(),
+                        decided.clock().timeMs());
+        if (notifications.isEmpty()) {
+            return List.of();
+        }
+        if (lastNotified == null) {
+            lastNotified = limits.emittedOffsets().origin(Topics.NOTIFICATIONS, at.partition());
+        }
+        return lastNotified.covers(at.offset(), at.timestampMs())
+                ? List.of()
+                : NOTIFICATIONS.events(notifications, at);
+    }
+
+    private static Output trim(long beforeMs, InputRecord at) {
+        return STREAM_EVENTS.record(
+                new SinkKey(SinkKey.ALL, RecordKeys.ofText("trimmed-" + at.partition())),
+                new HistoryTrimmed(at.partition(), at.offset(), beforeMs),
+                at.timestampMs(),
+                at.eventId(0));
+    }
+
+    /** Returns this partition's watermark for each chunk partition, if a broadcast is due. */
+    private List<Output> watermarks(long timeMs, InputRecord at) {
+        if (Math.abs(timeMs - lastWatermarkMs) < limits.garbage().watermarkIntervalMs()) {
+            return List.of();
+        }
+        lastWatermarkMs = timeMs;
+        byte[] key = RecordKeys.ofText("folded-" + at.partition());
+        List<Output> outputs = new ArrayList<>();
+        for (int to = 0; to < limits.chunkPartitionCount(); to++) {
+            var watermark =
+                    new ObjectWatermark(
+                            at.partition(),
+                            limits.objectPartitionCount(),
+                            timeMs,
+                            at.offset(),
+                            references.checksum(to));
+            outputs.add(STREAM_EVENTS.record(new SinkKey(to, key), watermark, at.timestampMs()));
+        }
+        return outputs;
+    }
+
+    /**
+     * Appends an idle tick. Log time advances only with commands and would otherwise stand still.
+     */
+    private void sendTickWhenIdle(long nowMs) {
+        if (nowMs - idleSinceMs >= limits.garbage().watermarkIntervalMs()) {
+            idleSinceMs = nowMs;
+            limits.sendIdleTick().accept(context.partition());
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package io.cyxcloud.placement.runtime;
+
+import io.cyxcloud.events.value.CommandId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * The effects of one input record or background step, which {@link FoldProcessor} applies.
+ *
+ * @param command the id of the command; null if the input is not a command
+ * @param reply null if no sender waits for one
+ * @param store writes the rows; readers see all of its writes or none
+ * @param outputs called after {@code store}, unless the records are already in the log
+ */
+public record Change<R>(
+        @Nullable CommandId command,
+        @Nullable R reply,
+        Runnable store,
+        Supplier<List<Output>> outputs) {
+    /** Creates a change that has no reply. */
+    public Change(Runnable store, Supplier<List<Output>> outputs) {
+        this(null, null, store, outputs);
+    }
+
+    /** Returns a change that writes and emits nothing. */
+    public static <R> Change<R> none(@Nullable R reply) {
+        return new Change<>(null, reply, () -> {}, List::of);
+    }
+}

@@ -1,0 +1,168 @@
+package io.cyxcloud.placement.runtime;
+
+import io.cyxcloud.placement.store.Rows;
+
+import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.processor.api.Processor;
+import org.apache.kafka.streams.processor.api.ProcessorContext;
+import org.apache.kafka.streams.processor.api.Record;
+import org.apache.kafka.streams.processor.api.RecordMetadata;
+import org.apache.kafka.streams.state.KeyValueStore;
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The processor of every aggregate. For each record it checks the position, decodes, decides, folds
+ * and stores the result, emits the derived records and publishes the reply. Confined to the task's
+ * thread.
+ *
+ * <p>If an input has lost a record that the store has applied, a fold of commands stops, because
+ * its decisions would differ from those of a replay. It still serves reads: it has applied every
+ * command that was acknowledged. The chunk fold makes no decisions for clients and continues, with
+ * deletion on hold.
+ */
+public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, byte[]> {
+    private final AggregateKind kind;
+    private final Function<FoldContext, Aggregate<?>> opener;
+    private final LogEvidence evidence;
+    private final SourceSeek consumer;
+    private final EmittedOffsets emittedOffsets;
+    private final boolean isReplay;
+
+    // Kafka Streams reuses the instance after an aborted transaction, so init() sets all of these.
+    private ProcessorContext<SinkKey, byte[]> task;
+    private Aggregate<?> aggregate;
+    private @Nullable SourcePositions positions;
+    private @Nullable EmittedCommands emitted;
+
+    @SuppressWarnings("NullAway.Init") // init() comes before process()
+    private FoldProcessor(
+            AggregateKind kind,
+            Function<FoldContext, Aggregate<?>> opener,
+            LogEvidence evidence,
+            SourceSeek consumer,
+            EmittedOffsets emittedOffsets,
+            boolean isReplay) {
+        this.kind = kind;
+        this.opener = opener;
+        this.evidence = evidence;
+        this.consumer = consumer;
+        this.emittedOffsets = emittedOffsets;
+        this.isReplay = isReplay;
+    }
+
+    /**
+     * Creates the processor of a running cluster.
+     *
+     * @param opener opens the aggregate each time that the task initializes
+     */
+    public static FoldProcessor live(
+            AggregateKind kind,
+            Function<FoldContext, Aggregate<?>> opener,
+            LogEvidence evidence,
+            SourceSeek consumer,
+            EmittedOffsets emittedOffsets) {
+        return new FoldProcessor(kind, opener, evidence, consumer, emittedOffsets, false);
+    }
+
+    /** Creates a processor that only builds the store. It emits nothing and keeps no replies. */
+    public static FoldProcessor replay(
+            AggregateKind kind, Function<FoldContext, Aggregate<?>> opener) {
+        return new FoldProcessor(
+                kind, opener, new LogEvidence(), SourceSeek.UNSUPPORTED, EmittedOffsets.NONE, true);
+    }
+
+    @Override
+    public void init(ProcessorContext<SinkKey, byte[]> taskContext) {
+        KeyValueStore<Bytes, byte[]> store = taskContext.getStateStore(kind.store());
+        task = taskContext;
+        FoldContext context =
+                new FoldContext(task, new Rows(store), evidence, this::applyBackground);
+        positions =
+                kind.isReplayable() ? new SourcePositions(kind.inputs(), context, consumer) : null;
+        emitted =
+                kind.repliesToCommands()
+                        ? new EmittedCommands(kind.outputs().getFirst(), context, emittedOffsets)
+                        : null;
+        aggregate = opener.apply(context);
+    }
+
+    @Override
+    public void process(Record<byte[], byte[]> record) {
+        RecordMetadata at = task.recordMetadata().orElseThrow();
+        int source = kind.inputs().indexOf(at.topic());
+        RecordAnchor anchor = RecordAnchor.of(at.offset(), record.key(), record.value());
+        boolean isNew = positions == null || positions.isNew(source, anchor);
+        if (positions != null && positions.hasLostAnchor() && kind.repliesToCommands()) {
+            OpenPartition<?> open = aggregate.progress().getFirst();
+            open.publish(Math.max(open.applied(), at.offset()), null); // Releases waiting reads.
+        } else if (isNew) {
+            process(
+                    aggregate,
+                    source,
+                    record,
+                    new InputRecord(
+                            at.topic(), at.partition(), anchor, record.key(), record.timestamp()));
+        }
+    }
+
+    @Override
+    public void close() {
+        aggregate.progress().forEach(OpenPartition::close);
+    }
+
+    private <R> void process(
+            Aggregate<R> target, int source, Record<byte[], byte[]> record, InputRecord at) {
+        boolean shouldEmit =
+                !isReplay && (emitted == null || !emitted.isAlreadyEmitted(at.offset()));
+        Change<R> change =
+                decide(target.inputs().get(source), record, at)
+                        .orElseGet(() -> Change.none(target.undecodableReply()));
+        List<OpenPartition<R>> progress = target.progress();
+        progress.getFirst()
+                .write(() -> {
+                    change.store().run();
+                    if (positions != null) {
+                        positions.advance(source, at.anchor());
+                    }
+                });
+        if (shouldEmit) {
+            List<Output> outputs = change.outputs().get();
+            if (emitted != null) {
+                emitted.onEmitted(at.offset(), outputs);
+            }
+            outputs.forEach(this::forward);
+        }
+        if (source < progress.size()) {
+            progress.get(source)
+                    .publish(at.offset(), change.command(), isReplay ? null : change.reply());
+        }
+    }
+
+    /**
+     * Returns empty for a foreign record, which has no effect here or in any replay.
+     *
+     * @throws io.cyxcloud.events.codec.UnknownSchemaException if newer software wrote the record;
+     *     that software would not skip it, so this task must stop
+     */
+    private static <C, R> Optional<Change<R>> decide(
+            Aggregate.Input<C, R> input, Record<byte[], byte[]> record, InputRecord at) {
+        return input.decoder()
+                .read(at.partition(), at.offset(), record.key(), record.value(), record.headers())
+                .map(value -> input.decider().apply(value, at));
+    }
+
+    private void applyBackground(Change<?> change) {
+        aggregate.progress().getFirst().write(change.store());
+        if (!isReplay) {
+            change.outputs().get().forEach(this::forward);
+        }
+    }
+
+    private void forward(Output output) {
+        task.forward(output.record(), kind.sink(output.topic()));
+    }
+}

@@ -1,0 +1,25 @@
+package io.cyxcloud.placement.runtime;
+
+import org.apache.kafka.common.header.Headers;
+
+/**
+ * The coordinates of the record that is being decided.
+ *
+ * @param timestampMs the record's timestamp, Unix ms
+ */
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+public record InputRecord(
+        String topic, int partition, RecordAnchor anchor, byte[] key, long timestampMs) {
+    public long offset() {
+        return anchor.offset();
+    }
+
+    public InputRecord withTimestamp(long newTimestampMs) {
+        return new InputRecord(topic, partition, anchor, key, newTimestampMs);
+    }
+
+    /** Returns the id header of the event with this index among those derived from the record. */
+    public Headers eventId(int index) {
+        return EventIds.of(topic, partition, offset(), index);
+    }
+}

@@ -1,0 +1,119 @@
+package io.cyxcloud.placement.chunk.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
+import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
+import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
+import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.state.ChunkRow;
+import io.cyxcloud.events.state.StreamRow;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.model.StreamWrites;
+import io.cyxcloud.placement.object.core.Given;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+
+/** Tests {@link ChunkDecider} and {@link GarbageDecider} together, on a stream of one chunk. */
+class ChunkDeciderTest {
+    private static final long NOW_MS = 1_000_000_000;
+    private static final GarbageLimits LIMITS = GarbageLimits.of(10_000, 60_000);
+    private static final StreamId STREAM = new StreamId(Given.id(1));
+    private static final ShardId SHARD = new ShardId(new ChunkId(STREAM, 0), 0);
+    private static final NodeId NODE = StreamWrites.NODES.getFirst();
+
+    private final ChunkDecider decider =
+            new ChunkDecider(LIMITS, UnavailableNodes.NONE, Map.of(), 0);
+    private final State state = new State();
+
+    private static final class State implements ChunkState {
+        @Nullable ChunkRow chunk;
+        @Nullable StreamRow stream;
+
+        @Override
+        public @Nullable ChunkRow chunk(ChunkId id) {
+            return chunk;
+        }
+
+        @Override
+        public List<Chunk> chunks(StreamId id, int first, int countMax) {
+            return chunk == null || first > 0 ? List.of() : List.of(new Chunk(0, chunk));
+        }
+
+        @Override
+        public @Nullable StreamRow stream(StreamId id) {
+            return stream;
+        }
+
+        void apply(ChunkDecision decision) {
+            chunk = decision.row() == null ? chunk : decision.row();
+            stream = decision.stream() == null ? stream : decision.stream().after();
+        }
+    }
+
+    @Test
+    void theLeaseOfAnUnplacedStreamStartsAtACurrentWatermarkWhateverTheNodesClock() {
+        state.apply(decider.decide(state, StreamWrites.stored(STREAM, 0, 0), NOW_MS));
+
+        assertThat(sweep(NOW_MS - 500_000, false)).as("a lagging watermark").isEmpty();
+        assertThat(sweep(NOW_MS, true)).isEmpty();
+        assertThat(sweep(NOW_MS + LIMITS.unplacedMs(), true)).isEmpty();
+        assertThat(sweep(NOW_MS + LIMITS.unplacedMs() + 1, true)).containsExactly(NODE);
+    }
+
+    @Test
+    void aPlacementSuppliesTheLeaseOfAnUnplacedStream() {
+        state.apply(decider.decide(state, StreamWrites.stored(STREAM, 0, 0), NOW_MS));
+        state.apply(decider.decide(state, StreamWrites.placed(STREAM, NOW_MS, NOW_MS + 5_000)));
+
+        assertThat(sweep(NOW_MS + 5_000, true)).isEmpty();
+        assertThat(sweep(NOW_MS + 5_001, true)).isEqualTo(StreamWrites.NODES);
+    }
+
+    @Test
+    void aDeletionFromAnUnknownChunkCreatesNoRow() {
+        state.apply(decider.decide(state, new ShardDeleted(SHARD, NODE, NOW_MS), NOW_MS));
+
+        assertThat(state.chunk).isNull();
+        assertThat(state.stream).isNull();
+    }
+
+    @Test
+    void anOldRetirementChangesTheRowButDeletesNothing() {
+        state.apply(decider.decide(state, StreamWrites.stored(STREAM, 0, NOW_MS), NOW_MS));
+        var copy = new ShardStored(SHARD, new NodeId("other"), 100, Bytes.EMPTY, NOW_MS);
+        state.apply(decider.decide(state, copy, NOW_MS));
+        var retired = new ShardRetired(SHARD, NODE, NOW_MS);
+
+        ChunkDecision recent = decider.decide(state, retired, NOW_MS);
+        ChunkDecision old =
+                decider.decide(state, retired, NOW_MS + ChunkDecider.RETIREMENT_AGE_MAX_MS);
+
+        assertThat(recent.deletions()).extracting(ShardHolder::node).containsExactly(NODE);
+        assertThat(old.deletions()).isEmpty();
+        assertThat(old.row()).isNotNull().isEqualTo(recent.row());
+    }
+
+    /** Decides the stream at a watermark, and returns the nodes that must delete a shard. */
+    private List<NodeId> sweep(long logMs, boolean leasesAreFinal) {
+        var decision =
+                new GarbageDecider(LIMITS, UnavailableNodes.NONE, logMs, leasesAreFinal)
+                        .decide(state, STREAM, requireNonNull(state.stream), 10);
+        state.stream = decision.row();
+        decision.chunks().forEach(state::apply);
+        return decision.chunks().stream()
+                .flatMap(chunk -> chunk.deletions().stream())
+                .map(ShardHolder::node)
+                .toList();
+    }
+}
