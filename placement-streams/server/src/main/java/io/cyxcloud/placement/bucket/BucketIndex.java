@@ -50,7 +50,8 @@ final class BucketIndex {
     /** Returns the number of buckets of an owner id, or of the cluster if {@code owner} is null. */
     long count(@Nullable String owner) {
         if (isBuilt()) {
-            return counter(owner == null ? StoreKeys.bucketCount() : StoreKeys.bucketCount(owner));
+            return counter(
+                    owner == null ? BucketKeys.bucketCount() : BucketKeys.bucketCount(owner));
         }
         long[] count = {0};
         scan(owner, "", "", _ -> ++count[0] > 0);
@@ -65,28 +66,28 @@ final class BucketIndex {
         List<BucketRow> all = new ArrayList<>();
         scan(null, "", "", all::add);
         for (BucketRow row : all) {
-            rows.mark(StoreKeys.ownedBucket(row.owner(), row.name()));
-            increment(StoreKeys.bucketCount(row.owner()), 1);
+            rows.mark(BucketKeys.ownedBucket(row.owner(), row.name()));
+            increment(BucketKeys.bucketCount(row.owner()), 1);
         }
         increment(
-                StoreKeys.bucketCount(),
+                BucketKeys.bucketCount(),
                 all.size()); // Written last, because readers use the index once this row exists.
     }
 
     void add(String owner, String name) {
-        rows.mark(StoreKeys.ownedBucket(owner, name));
-        increment(StoreKeys.bucketCount(owner), 1);
-        increment(StoreKeys.bucketCount(), 1);
+        rows.mark(BucketKeys.ownedBucket(owner, name));
+        increment(BucketKeys.bucketCount(owner), 1);
+        increment(BucketKeys.bucketCount(), 1);
     }
 
     void remove(String owner, String name) {
-        rows.drop(StoreKeys.ownedBucket(owner, name));
-        increment(StoreKeys.bucketCount(owner), -1);
-        increment(StoreKeys.bucketCount(), -1);
+        rows.drop(BucketKeys.ownedBucket(owner, name));
+        increment(BucketKeys.bucketCount(owner), -1);
+        increment(BucketKeys.bucketCount(), -1);
     }
 
     private boolean isBuilt() {
-        return rows.findBytes(StoreKeys.bucketCount()) != null;
+        return rows.findBytes(BucketKeys.bucketCount()) != null;
     }
 
     private void scan(
@@ -98,24 +99,24 @@ final class BucketIndex {
                                 || (owner != null && !owner.equals(row.owner()))
                                 || visitor.test(row);
         if (owner == null || !isBuilt()) {
-            Bytes first = StoreKeys.bucket(prefix);
+            Bytes first = BucketKeys.bucket(prefix);
             rows.scan(
-                    from(first, StoreKeys.bucket(after)),
+                    from(first, BucketKeys.bucket(after)),
                     StoreKeys.after(first),
                     (_, row) -> owned.test(BUCKET.decode(row)));
             return;
         }
-        int nameAt = StoreKeys.ownedBucket(owner, "").get().length;
-        Bytes first = StoreKeys.ownedBucket(owner, prefix);
+        int nameAt = BucketKeys.ownedBucket(owner, "").get().length;
+        Bytes first = BucketKeys.ownedBucket(owner, prefix);
         rows.scan(
-                from(first, StoreKeys.ownedBucket(owner, after)),
+                from(first, BucketKeys.ownedBucket(owner, after)),
                 StoreKeys.after(first),
                 (key, _) -> {
                     byte[] bytes = key.get();
                     String name =
                             new String(
                                     bytes, nameAt, bytes.length - nameAt, StandardCharsets.UTF_8);
-                    return owned.test(rows.find(BUCKET, StoreKeys.bucket(name)));
+                    return owned.test(rows.find(BUCKET, BucketKeys.bucket(name)));
                 });
     }
 

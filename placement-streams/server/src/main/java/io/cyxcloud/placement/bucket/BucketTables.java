@@ -42,11 +42,11 @@ public final class BucketTables {
 
     @Nullable
     public BucketRow bucket(String name) {
-        return rows.find(BUCKET, StoreKeys.bucket(name));
+        return rows.find(BUCKET, BucketKeys.bucket(name));
     }
 
     @Nullable SettingRow setting(String name, BucketSetting setting) {
-        return rows.find(SETTING, StoreKeys.setting(name, setting));
+        return rows.find(SETTING, BucketKeys.setting(name, setting));
     }
 
     BucketsResponse buckets(FindBuckets query) {
@@ -60,7 +60,7 @@ public final class BucketTables {
 
     /** Folds an event into the rows of its bucket. */
     public void store(BucketEvent event) {
-        Bytes key = StoreKeys.bucket(event.name());
+        Bytes key = BucketKeys.bucket(event.name());
         BucketRow before = bucket(event.name());
         index.build();
         BucketFold.apply(before, event)
@@ -80,7 +80,7 @@ public final class BucketTables {
     }
 
     private void storeSetting(BucketConfigured configured) {
-        Bytes key = StoreKeys.setting(configured.name(), configured.setting());
+        Bytes key = BucketKeys.setting(configured.name(), configured.setting());
         if (configured.document() == null) {
             rows.drop(key);
         } else {
@@ -93,7 +93,7 @@ public final class BucketTables {
 
     private void dropSettings(String name) {
         List<Bytes> keys = new ArrayList<>(); // At most one per kind of setting.
-        Bytes prefix = StoreKeys.settings(name);
+        Bytes prefix = BucketKeys.settings(name);
         rows.scan(prefix, StoreKeys.after(prefix), (key, _) -> keys.add(key));
         keys.forEach(rows::drop);
     }

@@ -20,10 +20,7 @@ import java.util.UUID;
 
 /** Decodes the chunk rows in the chunk store's changelog. Pure. */
 public final class ChunkChangelog {
-    /**
-     * The table byte, the stream id and the chunk index; see {@link
-     * io.cyxcloud.placement.store.StoreKeys#chunk}.
-     */
+    /** The table byte, the stream id and the chunk index; see {@link ChunkKeys#chunk}. */
     private static final int KEY_BYTES = 1 + 16 + 4;
 
     private ChunkChangelog() {}

@@ -76,10 +76,10 @@ final class ChunkTables implements ChunkState {
     public List<Chunk> chunks(StreamId stream, int first, int countMax) {
         List<Chunk> found = new ArrayList<>();
         rows.scan(
-                StoreKeys.chunk(stream, first),
-                StoreKeys.after(StoreKeys.chunks(stream)),
+                ChunkKeys.chunk(stream, first),
+                StoreKeys.after(ChunkKeys.chunks(stream)),
                 (key, row) -> {
-                    found.add(new Chunk(StoreKeys.chunkIndex(key), ChunkView.CHUNK.decode(row)));
+                    found.add(new Chunk(ChunkKeys.chunkIndex(key), ChunkView.CHUNK.decode(row)));
                     return found.size() < countMax;
                 });
         return found;
@@ -87,7 +87,7 @@ final class ChunkTables implements ChunkState {
 
     @Override
     public @Nullable StreamRow stream(StreamId stream) {
-        return rows.find(STREAM, StoreKeys.stream(stream));
+        return rows.find(STREAM, ChunkKeys.stream(stream));
     }
 
     /** Writes the changes to a stream's row and updates the due-time and node indexes. */
@@ -96,10 +96,10 @@ final class ChunkTables implements ChunkState {
         long dueAfter = after == null ? 0 : after.dueMs();
         if (dueBefore != dueAfter) {
             if (dueBefore > 0) {
-                rows.drop(StoreKeys.due(dueBefore, stream));
+                rows.drop(ChunkKeys.due(dueBefore, stream));
             }
             if (dueAfter > 0) {
-                rows.mark(StoreKeys.due(dueAfter, stream));
+                rows.mark(ChunkKeys.due(dueAfter, stream));
                 dueFromMs = Math.min(dueFromMs, dueAfter);
             }
         }
@@ -107,14 +107,14 @@ final class ChunkTables implements ChunkState {
         List<NodeId> nodesAfter = after == null ? List.of() : after.nodes();
         if (!nodesBefore.equals(nodesAfter)) {
             without(nodesBefore, nodesAfter)
-                    .forEach(node -> rows.drop(StoreKeys.streamOnNode(node, stream)));
+                    .forEach(node -> rows.drop(ChunkKeys.streamOnNode(node, stream)));
             without(nodesAfter, nodesBefore)
-                    .forEach(node -> rows.mark(StoreKeys.streamOnNode(node, stream)));
+                    .forEach(node -> rows.mark(ChunkKeys.streamOnNode(node, stream)));
         }
         if (after == null) {
-            rows.drop(StoreKeys.stream(stream));
+            rows.drop(ChunkKeys.stream(stream));
         } else if (!after.equals(before)) {
-            rows.put(STREAM, StoreKeys.stream(stream), after);
+            rows.put(STREAM, ChunkKeys.stream(stream), after);
         }
     }
 
@@ -129,13 +129,13 @@ final class ChunkTables implements ChunkState {
     List<StreamId> due(long nowMs, int countMax) {
         List<StreamId> due = new ArrayList<>();
         rows.scan(
-                StoreKeys.dueBefore(dueFromMs),
-                StoreKeys.dueBefore(nowMs + 1),
+                ChunkKeys.dueBefore(dueFromMs),
+                ChunkKeys.dueBefore(nowMs + 1),
                 (key, _) -> {
                     if (due.isEmpty()) {
-                        dueFromMs = StoreKeys.dueMs(key);
+                        dueFromMs = ChunkKeys.dueMs(key);
                     }
-                    due.add(StoreKeys.dueStream(key));
+                    due.add(ChunkKeys.dueStream(key));
                     return due.size() < countMax;
                 });
         if (due.isEmpty()) {
@@ -150,22 +150,22 @@ final class ChunkTables implements ChunkState {
     List<StreamId> streamsOn(NodeId node, StreamId first, int countMax) {
         List<StreamId> streams = new ArrayList<>();
         rows.scan(
-                StoreKeys.streamOnNode(node, first),
-                StoreKeys.after(StoreKeys.streamsOnNode(node)),
+                ChunkKeys.streamOnNode(node, first),
+                StoreKeys.after(ChunkKeys.streamsOnNode(node)),
                 (key, _) -> {
-                    streams.add(StoreKeys.streamOfNodeIndexKey(key));
+                    streams.add(ChunkKeys.streamOfNodeIndexKey(key));
                     return streams.size() < countMax;
                 });
         return streams;
     }
 
     NodesDownRow down() {
-        NodesDownRow row = rows.find(DOWN, StoreKeys.nodesDown());
+        NodesDownRow row = rows.find(DOWN, ChunkKeys.nodesDown());
         return row == null ? NodesDownRow.NONE : row;
     }
 
     void putDown(NodesDownRow row) {
-        rows.put(DOWN, StoreKeys.nodesDown(), row);
+        rows.put(DOWN, ChunkKeys.nodesDown(), row);
     }
 
     /** Returns the unfinished scans by node. */
@@ -176,26 +176,26 @@ final class ChunkTables implements ChunkState {
                 table,
                 StoreKeys.after(table),
                 (key, row) -> {
-                    scans.put(StoreKeys.nodeOfScanKey(key), SCAN.decode(row));
+                    scans.put(ChunkKeys.nodeOfScanKey(key), SCAN.decode(row));
                     return true;
                 });
         return scans;
     }
 
     void putScan(NodeId node, ScanCursorRow row) {
-        rows.put(SCAN, StoreKeys.nodeScan(node), row);
+        rows.put(SCAN, ChunkKeys.nodeScan(node), row);
     }
 
     void dropScan(NodeId node) {
-        rows.drop(StoreKeys.nodeScan(node));
+        rows.drop(ChunkKeys.nodeScan(node));
     }
 
     @Nullable WatermarkRow watermark(int objectPartition) {
-        return rows.find(WATERMARK, StoreKeys.watermark(objectPartition));
+        return rows.find(WATERMARK, ChunkKeys.watermark(objectPartition));
     }
 
     void putWatermark(int objectPartition, WatermarkRow row) {
-        rows.put(WATERMARK, StoreKeys.watermark(objectPartition), row);
+        rows.put(WATERMARK, ChunkKeys.watermark(objectPartition), row);
     }
 
     private static List<NodeId> without(List<NodeId> nodes, List<NodeId> others) {
@@ -205,6 +205,6 @@ final class ChunkTables implements ChunkState {
     }
 
     private static Bytes key(ChunkId chunk) {
-        return StoreKeys.chunk(chunk.stream(), chunk.index());
+        return ChunkKeys.chunk(chunk.stream(), chunk.index());
     }
 }

@@ -99,13 +99,13 @@ public final class ChunkView implements PartitionView {
             UnavailableNodes unavailableNow = unavailable.get();
             List<ChunkLocation> found = new ArrayList<>();
             rows.scan(
-                    StoreKeys.chunk(stream, first),
+                    ChunkKeys.chunk(stream, first),
                     StoreKeys.after(
-                            StoreKeys.chunk(
+                            ChunkKeys.chunk(
                                     stream,
                                     (int) Math.min(Integer.MAX_VALUE, (long) first + count - 1))),
                     (key, row) -> {
-                        int index = StoreKeys.chunkIndex(key);
+                        int index = ChunkKeys.chunkIndex(key);
                         ChunkHealthEvaluator.locate(
                                         new ChunkId(stream, index),
                                         CHUNK.decode(row),

@@ -48,7 +48,7 @@ final class TrimScan {
                     trims.put(trim.partition(), trim);
                     return true;
                 });
-        cursor = rows.findBytes(StoreKeys.trimScan()) == null ? null : StoreKeys.dueBefore(0);
+        cursor = rows.findBytes(ChunkKeys.trimScan()) == null ? null : ChunkKeys.dueBefore(0);
     }
 
     /** Stores a trim and restarts the scan. A duplicate or an older trim has no effect. */
@@ -60,9 +60,9 @@ final class TrimScan {
             return;
         }
         trims.put(trim.partition(), trim);
-        rows.put(TRIM, StoreKeys.trim(trim.partition()), trim);
-        rows.mark(StoreKeys.trimScan());
-        cursor = StoreKeys.dueBefore(0);
+        rows.put(TRIM, ChunkKeys.trim(trim.partition()), trim);
+        rows.mark(ChunkKeys.trimScan());
+        cursor = ChunkKeys.dueBefore(0);
     }
 
     /**
@@ -89,7 +89,7 @@ final class TrimScan {
                 StoreKeys.after(StoreKeys.table('q')),
                 (key, _) -> keys.add(key) && keys.size() < STREAMS_PER_STEP_MAX);
         for (Bytes key : keys) {
-            StreamId stream = StoreKeys.dueStream(key);
+            StreamId stream = ChunkKeys.dueStream(key);
             StreamRow row = tables.stream(stream);
             if (row != null && row.phase() == StreamPhase.KEPT) {
                 tables.replace(stream, row, StreamFold.trimmed(row, trims));
@@ -97,7 +97,7 @@ final class TrimScan {
         }
         cursor = keys.size() < STREAMS_PER_STEP_MAX ? null : StoreKeys.next(keys.getLast());
         if (cursor == null) {
-            rows.drop(StoreKeys.trimScan());
+            rows.drop(ChunkKeys.trimScan());
         }
     }
 }

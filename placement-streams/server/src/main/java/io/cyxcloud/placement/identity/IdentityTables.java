@@ -57,7 +57,7 @@ public final class IdentityTables {
             AvroCodec.strict(AccessKeyOwnerRow.class);
     private static final AvroCodec<DecisionRow> DECIDED = AvroCodec.strict(DecisionRow.class);
 
-    private static final Bytes USERS = StoreKeys.table(StoreKeys.USERS);
+    private static final Bytes USERS = StoreKeys.table(IdentityKeys.USERS);
 
     private final Rows rows;
 
@@ -105,7 +105,7 @@ public final class IdentityTables {
                             previousReply,
                             row,
                             false,
-                            count(StoreKeys.entities(create.entity().kind())),
+                            count(IdentityKeys.entities(create.entity().kind())),
                             false);
             case DeleteEntity delete ->
                     new EntityState(previousReply, row, false, 0, isUsed(delete.entity()));
@@ -133,7 +133,7 @@ public final class IdentityTables {
     /** Returns whether a group has members or a managed policy is attached. */
     private boolean isUsed(Entity entity) {
         boolean[] used = {false};
-        Bytes table = StoreKeys.table(StoreKeys.ENTITIES);
+        Bytes table = StoreKeys.table(IdentityKeys.ENTITIES);
         rows.scan(
                 table,
                 StoreKeys.after(table),
@@ -169,8 +169,8 @@ public final class IdentityTables {
     public List<EntityRow> entities(Entity from, int countMax) {
         List<EntityRow> found = new ArrayList<>();
         rows.scan(
-                StoreKeys.entity(from),
-                StoreKeys.after(StoreKeys.entities(from.kind())),
+                IdentityKeys.entity(from),
+                StoreKeys.after(IdentityKeys.entities(from.kind())),
                 (_, row) -> {
                     found.add(ENTITY.decode(row));
                     return found.size() < countMax;
@@ -188,7 +188,7 @@ public final class IdentityTables {
     /** Returns the reply to a recent command, or null if it is unknown. */
     @Nullable
     public IdentityReply findReply(CommandId command) {
-        DecisionRow row = rows.find(DECIDED, StoreKeys.decided(command));
+        DecisionRow row = rows.find(DECIDED, IdentityKeys.decided(command));
         return row == null ? null : row.reply();
     }
 
@@ -196,24 +196,24 @@ public final class IdentityTables {
         switch (event) {
             case IdentityEvent.ForUser userEvent -> store(userEvent);
             case EntityChanged changed ->
-                    rows.put(ENTITY, StoreKeys.entity(changed.row().entity()), changed.row());
-            case EntityDeleted deleted -> rows.drop(StoreKeys.entity(deleted.entity()));
+                    rows.put(ENTITY, IdentityKeys.entity(changed.row().entity()), changed.row());
+            case EntityDeleted deleted -> rows.drop(IdentityKeys.entity(deleted.entity()));
         }
     }
 
     /** Folds an event into the rows of its user and its access key. */
     private void store(IdentityEvent.ForUser event) {
         String name = IdentityFold.user(event);
-        Bytes key = StoreKeys.user(name);
+        Bytes key = IdentityKeys.user(name);
         IdentityFold.apply(user(name), event)
                 .ifPresentOrElse(row -> rows.put(USER, key, row), () -> rows.drop(key));
         switch (event) {
             case AccessKeyCreated created ->
                     rows.put(
                             HOLDER,
-                            StoreKeys.accessKey(created.accessKey()),
+                            IdentityKeys.accessKey(created.accessKey()),
                             new AccessKeyOwnerRow(created.user()));
-            case AccessKeyDeleted deleted -> rows.drop(StoreKeys.accessKey(deleted.accessKey()));
+            case AccessKeyDeleted deleted -> rows.drop(IdentityKeys.accessKey(deleted.accessKey()));
             case UserCreated _, UserDeleted _, UserQuotaSet _, AccessKeyStatusChanged _ -> {}
         }
     }
@@ -223,32 +223,32 @@ public final class IdentityTables {
      * original decision.
      */
     public void recordDecision(long offset, CommandId command, IdentityReply reply) {
-        Bytes key = StoreKeys.decided(command);
+        Bytes key = IdentityKeys.decided(command);
         if (rows.find(DECIDED, key) == null) {
             rows.put(DECIDED, key, DecisionRow.of(reply));
-            rows.mark(StoreKeys.decidedAt(offset, command));
+            rows.mark(IdentityKeys.decidedAt(offset, command));
         }
         List<Bytes> expired = new ArrayList<>();
         rows.scan(
-                StoreKeys.table(StoreKeys.DECIDED_AT),
-                StoreKeys.decidedBefore(Math.max(0, offset - DECIDED_OFFSETS_MAX)),
+                StoreKeys.table(IdentityKeys.DECIDED_AT),
+                IdentityKeys.decidedBefore(Math.max(0, offset - DECIDED_OFFSETS_MAX)),
                 (at, _) -> expired.add(at));
         for (Bytes at : expired) {
-            rows.drop(StoreKeys.decided(StoreKeys.decidedCommand(at)));
+            rows.drop(IdentityKeys.decided(IdentityKeys.decidedCommand(at)));
             rows.drop(at);
         }
     }
 
     private @Nullable EntityRow entity(Entity entity) {
-        return rows.find(ENTITY, StoreKeys.entity(entity));
+        return rows.find(ENTITY, IdentityKeys.entity(entity));
     }
 
     private @Nullable UserRow user(String name) {
-        return rows.find(USER, StoreKeys.user(name));
+        return rows.find(USER, IdentityKeys.user(name));
     }
 
     private @Nullable AccessKeyOwnerRow holder(String accessKey) {
-        return rows.find(HOLDER, StoreKeys.accessKey(accessKey));
+        return rows.find(HOLDER, IdentityKeys.accessKey(accessKey));
     }
 
     private @Nullable UserRow userOfKey(String accessKey) {

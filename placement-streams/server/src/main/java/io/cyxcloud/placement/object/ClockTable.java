@@ -6,7 +6,6 @@ import io.cyxcloud.events.state.ClockRow;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.store.Rows;
-import io.cyxcloud.placement.store.StoreKeys;
 
 /**
  * Stores an object partition's {@link PartitionClock} and keeps its alert current. Confined to the
@@ -28,7 +27,7 @@ final class ClockTable {
 
     /** Reads the stored clock. Other threads must use {@link OpenPartition#readAtomically}. */
     static PartitionClock read(Rows rows) {
-        ClockRow row = rows.find(ROW, StoreKeys.clock());
+        ClockRow row = rows.find(ROW, ObjectKeys.clock());
         return PartitionClock.of(rows.timeMs(), row == null ? ClockRow.STEADY : row);
     }
 
@@ -48,9 +47,9 @@ final class ClockTable {
             return;
         }
         if (clock.row().equals(ClockRow.STEADY)) {
-            rows.drop(StoreKeys.clock());
+            rows.drop(ObjectKeys.clock());
         } else {
-            rows.put(ROW, StoreKeys.clock(), clock.row());
+            rows.put(ROW, ObjectKeys.clock(), clock.row());
         }
         clock.alert().ifPresentOrElse(open::raise, () -> open.clear(AlertKind.CLOCK_JUMP));
     }

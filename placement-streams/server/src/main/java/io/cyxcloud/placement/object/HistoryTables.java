@@ -42,7 +42,7 @@ public final class HistoryTables {
      */
     void archive(BucketId bucket, String key, ObjectRow row, CommandTimestamp until) {
         if (row.sinceMs() < until.timeMs()) {
-            Bytes at = StoreKeys.history(bucket, key, until.timeMs(), until.offset());
+            Bytes at = ObjectKeys.history(bucket, key, until.timeMs(), until.offset());
             rows.put(VersionTables.OBJECT, at, row);
             schedulePurge(at, until);
         }
@@ -55,7 +55,7 @@ public final class HistoryTables {
             VersionId version,
             byte[] ciphertext,
             CommandTimestamp until) {
-        Bytes at = StoreKeys.historyInline(bucket, key, version);
+        Bytes at = ObjectKeys.historyInline(bucket, key, version);
         rows.putBytes(at, ciphertext);
         schedulePurge(at, until);
     }
@@ -66,8 +66,8 @@ public final class HistoryTables {
     @Nullable ObjectRow find(BucketId bucket, String key, long timeMs) {
         ObjectRow[] found = {null};
         rows.scan(
-                StoreKeys.historyAfter(bucket, key, timeMs),
-                StoreKeys.after(StoreKeys.historyOfKey(bucket, key)),
+                ObjectKeys.historyAfter(bucket, key, timeMs),
+                StoreKeys.after(ObjectKeys.historyOfKey(bucket, key)),
                 (_, row) -> {
                     found[0] = VersionTables.OBJECT.decode(row);
                     return false;
@@ -82,8 +82,8 @@ public final class HistoryTables {
     ObjectRow lastState(BucketId bucket, String key, ObjectRow past, long timeMs) {
         ObjectRow[] last = {past};
         rows.scan(
-                StoreKeys.historyAfter(bucket, key, timeMs),
-                StoreKeys.after(StoreKeys.historyOfKey(bucket, key)),
+                ObjectKeys.historyAfter(bucket, key, timeMs),
+                StoreKeys.after(ObjectKeys.historyOfKey(bucket, key)),
                 (_, bytes) -> {
                     ObjectRow row = VersionTables.OBJECT.decode(bytes);
                     boolean sameVersion = row.id().equals(past.id());
@@ -96,12 +96,12 @@ public final class HistoryTables {
     }
 
     byte @Nullable [] bytes(BucketId bucket, String key, VersionId version) {
-        return rows.findBytes(StoreKeys.historyInline(bucket, key, version));
+        return rows.findBytes(ObjectKeys.historyInline(bucket, key, version));
     }
 
     /** Returns up to {@code rowsMax} history rows of a key, oldest first, without inline bytes. */
     List<ObjectRow> rows(BucketId bucket, String key, int rowsMax) {
-        Bytes from = StoreKeys.historyOfKey(bucket, key);
+        Bytes from = ObjectKeys.historyOfKey(bucket, key);
         List<ObjectRow> found = new ArrayList<>();
         rows.scan(
                 from,
@@ -120,9 +120,9 @@ public final class HistoryTables {
      */
     void erase(BucketId bucket, String key, Set<VersionId> versions, long atMs) {
         rows.putBytes(
-                StoreKeys.erased(bucket, key),
+                ObjectKeys.erased(bucket, key),
                 ByteBuffer.allocate(Long.BYTES).putLong(atMs).array());
-        Bytes from = StoreKeys.historyOfKey(bucket, key);
+        Bytes from = ObjectKeys.historyOfKey(bucket, key);
         List<Bytes> erasedKeys = new ArrayList<>();
         rows.scan(
                 from,
@@ -134,12 +134,12 @@ public final class HistoryTables {
                     return true;
                 });
         erasedKeys.forEach(rows::drop);
-        versions.forEach(version -> rows.drop(StoreKeys.historyInline(bucket, key, version)));
+        versions.forEach(version -> rows.drop(ObjectKeys.historyInline(bucket, key, version)));
     }
 
     /** Returns the log time of the key's latest erasure in Unix ms, or 0 if there was none. */
     long erasedMs(BucketId bucket, String key) {
-        byte[] atMs = rows.findBytes(StoreKeys.erased(bucket, key));
+        byte[] atMs = rows.findBytes(ObjectKeys.erased(bucket, key));
         return atMs == null ? 0 : ByteBuffer.wrap(atMs).getLong();
     }
 
@@ -157,10 +157,10 @@ public final class HistoryTables {
         List<Bytes> due = new ArrayList<>();
         long[] nextMs = {Long.MAX_VALUE};
         rows.scan(
-                StoreKeys.purgeEntriesBefore(Math.max(0, oldestMs)),
+                ObjectKeys.purgeEntriesBefore(Math.max(0, oldestMs)),
                 StoreKeys.after(StoreKeys.table('x')),
                 (key, _) -> {
-                    long untilMs = StoreKeys.purgeEntryUntilMs(key);
+                    long untilMs = ObjectKeys.purgeEntryUntilMs(key);
                     if (untilMs >= beforeMs || due.size() == rowsMax) {
                         nextMs[0] = untilMs;
                         return false;
@@ -171,11 +171,11 @@ public final class HistoryTables {
         // permanently.
         if (!due.isEmpty() && beforeMs > completeFromMs()) {
             rows.putBytes(
-                    StoreKeys.purgedBefore(),
+                    ObjectKeys.purgedBefore(),
                     ByteBuffer.allocate(Long.BYTES).putLong(beforeMs).array());
         }
         for (Bytes key : due) {
-            rows.drop(StoreKeys.purgeEntryTarget(key));
+            rows.drop(ObjectKeys.purgeEntryTarget(key));
             rows.drop(key);
         }
         oldestMs = nextMs[0];
@@ -187,7 +187,7 @@ public final class HistoryTables {
      * deleted streams earlier.
      */
     long completeFromMs() {
-        return Math.max(time(StoreKeys.purgedBefore()), time(StoreKeys.trimmedBefore()));
+        return Math.max(time(ObjectKeys.purgedBefore()), time(ObjectKeys.trimmedBefore()));
     }
 
     /** Makes history before a log time unreadable at once; {@link #purge} drops its rows. */
@@ -195,7 +195,7 @@ public final class HistoryTables {
         if (beforeMs > trimmedBeforeMs()) {
             trimmedMs = beforeMs;
             rows.putBytes(
-                    StoreKeys.trimmedBefore(),
+                    ObjectKeys.trimmedBefore(),
                     ByteBuffer.allocate(Long.BYTES).putLong(beforeMs).array());
         }
     }
@@ -206,7 +206,7 @@ public final class HistoryTables {
      */
     long trimmedBeforeMs() {
         if (trimmedMs == UNKNOWN) {
-            trimmedMs = time(StoreKeys.trimmedBefore());
+            trimmedMs = time(ObjectKeys.trimmedBefore());
         }
         return trimmedMs;
     }
@@ -217,7 +217,7 @@ public final class HistoryTables {
     }
 
     private void schedulePurge(Bytes row, CommandTimestamp until) {
-        rows.mark(StoreKeys.purgeEntry(until.timeMs(), row));
+        rows.mark(ObjectKeys.purgeEntry(until.timeMs(), row));
         if (oldestMs > until.timeMs()) {
             oldestMs = until.timeMs();
         }

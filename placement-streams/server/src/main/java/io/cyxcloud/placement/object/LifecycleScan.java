@@ -74,7 +74,7 @@ public final class LifecycleScan {
     private final Rows rows;
     private final ObjectTables tables;
     private final Deque<Range> ranges = new ArrayDeque<>();
-    private Bytes nextBucket = StoreKeys.table(StoreKeys.LIFECYCLES);
+    private Bytes nextBucket = StoreKeys.table(ObjectKeys.LIFECYCLES);
     private BucketId bucket =
             new BucketId(new UUID(0, 0)); // A placeholder until the first bucket is found.
     private Lifecycle lifecycle = Lifecycle.NONE;
@@ -133,7 +133,7 @@ public final class LifecycleScan {
         Bytes[] found = {null};
         rows.scan(
                 nextBucket,
-                StoreKeys.after(StoreKeys.table(StoreKeys.LIFECYCLES)),
+                StoreKeys.after(StoreKeys.table(ObjectKeys.LIFECYCLES)),
                 (rowKey, _) -> {
                     found[0] = rowKey;
                     return false;
@@ -142,15 +142,15 @@ public final class LifecycleScan {
             return false;
         }
         nextBucket = StoreKeys.next(found[0]);
-        bucket = StoreKeys.bucketOf(found[0]);
+        bucket = ObjectKeys.bucketOf(found[0]);
         lifecycle = tables.lifecycle(bucket);
         cursor = null;
         LifecyclePrefixes prefixes = LifecyclePrefixes.of(lifecycle);
-        prefixes.current().forEach(p -> add(StoreKeys.object(bucket, p), this::visitCurrent));
+        prefixes.current().forEach(p -> add(ObjectKeys.object(bucket, p), this::visitCurrent));
         prefixes.noncurrent()
-                .forEach(p -> add(StoreKeys.versionsOfPrefix(bucket, p), this::visitNoncurrent));
+                .forEach(p -> add(ObjectKeys.versionsOfPrefix(bucket, p), this::visitNoncurrent));
         prefixes.uploads()
-                .forEach(p -> add(StoreKeys.uploadsOfPrefix(bucket, p), this::visitUpload));
+                .forEach(p -> add(ObjectKeys.uploadsOfPrefix(bucket, p), this::visitUpload));
         return true;
     }
 
@@ -159,7 +159,7 @@ public final class LifecycleScan {
     }
 
     private void visitCurrent(Bytes rowKey, byte[] row, long nowMs, List<ForKey> due) {
-        String key = StoreKeys.objectKey(rowKey);
+        String key = ObjectKeys.objectKey(rowKey);
         ObjectRow current = VersionTables.OBJECT.decode(row);
         if (Expirations.isDue(lifecycle, key, current.version(), nowMs)) {
             due.add(expire(key, null));
@@ -167,7 +167,7 @@ public final class LifecycleScan {
     }
 
     private void visitUpload(Bytes rowKey, byte[] row, long nowMs, List<ForKey> due) {
-        String key = StoreKeys.uploadKey(rowKey);
+        String key = ObjectKeys.uploadKey(rowKey);
         UploadRow upload = ObjectTables.UPLOAD.decode(row);
         if (Expirations.isUploadDue(lifecycle, key, upload.startedMs(), nowMs)) {
             due.add(new ExpireUpload(newId(), bucket, key, upload.upload()));
@@ -176,7 +176,7 @@ public final class LifecycleScan {
 
     /** Visits a noncurrent version or delete marker. A key's versions arrive newest first. */
     private void visitNoncurrent(Bytes rowKey, byte[] row, long nowMs, List<ForKey> due) {
-        String key = StoreKeys.versionKey(rowKey);
+        String key = ObjectKeys.versionKey(rowKey);
         VersionRow version = VersionTables.VERSION.decode(row);
         VersionCursor newer =
                 cursor != null && cursor.key().equals(key) ? cursor : current(key, nowMs);

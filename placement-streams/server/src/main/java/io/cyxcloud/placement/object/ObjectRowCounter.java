@@ -3,7 +3,6 @@ package io.cyxcloud.placement.object;
 import io.cyxcloud.events.query.ObjectCount;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
-import io.cyxcloud.placement.store.StoreKeys;
 
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,7 @@ final class ObjectRowCounter implements CachedRowCounter.Tally<List<ObjectCount>
 
     @Override
     public void add(Bytes key, byte[] row) {
-        BucketId rowBucket = StoreKeys.bucketOf(key);
+        BucketId rowBucket = ObjectKeys.bucketOf(key);
         if (!rowBucket.equals(bucket)) {
             finishBucket();
             bucket = rowBucket;

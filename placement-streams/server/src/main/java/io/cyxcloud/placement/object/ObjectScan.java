@@ -91,16 +91,16 @@ public final class ObjectScan {
 
     private Listing<ListedObject> current(ListQuery query, RowFilter filter, int rowsMax) {
         BucketId bucket = query.bucket();
-        Bytes from = StoreKeys.object(bucket, query.prefix());
+        Bytes from = ObjectKeys.object(bucket, query.prefix());
         Bytes end = StoreKeys.after(from);
         if (!query.startAfter().isEmpty()) {
-            Bytes start = StoreKeys.object(bucket, query.startAfter());
+            Bytes start = ObjectKeys.object(bucket, query.startAfter());
             from = max(from, isPrefix(query) ? StoreKeys.after(start) : StoreKeys.next(start));
         }
         return new RangeScan<ListedObject>(
                         query::commonPrefix,
-                        prefix -> StoreKeys.after(StoreKeys.object(bucket, prefix)),
-                        StoreKeys::objectKey,
+                        prefix -> StoreKeys.after(ObjectKeys.object(bucket, prefix)),
+                        ObjectKeys::objectKey,
                         ObjectScan::listedObject,
                         query.keysMax(),
                         filter,
@@ -113,7 +113,7 @@ public final class ObjectScan {
      */
     private Listing<ListedObject> past(ListQuery query, long timeMs) {
         BucketId bucket = query.bucket();
-        Bytes from = StoreKeys.historyOfPrefix(bucket, query.prefix());
+        Bytes from = ObjectKeys.historyOfPrefix(bucket, query.prefix());
         Bytes end = StoreKeys.after(from);
         if (!query.startAfter().isEmpty()) {
             String start = query.startAfter();
@@ -122,23 +122,23 @@ public final class ObjectScan {
                             from,
                             StoreKeys.after(
                                     isPrefix(query)
-                                            ? StoreKeys.historyOfPrefix(bucket, start)
-                                            : StoreKeys.historyOfKey(bucket, start)));
+                                            ? ObjectKeys.historyOfPrefix(bucket, start)
+                                            : ObjectKeys.historyOfKey(bucket, start)));
         }
         RowFilter supersededAfterTime =
                 (rowKey, row) -> {
-                    String key = StoreKeys.historyKey(rowKey);
-                    if (StoreKeys.historyUntilMs(rowKey) <= timeMs) {
-                        return new RowVerdict(false, StoreKeys.historyAfter(bucket, key, timeMs));
+                    String key = ObjectKeys.historyKey(rowKey);
+                    if (ObjectKeys.historyUntilMs(rowKey) <= timeMs) {
+                        return new RowVerdict(false, ObjectKeys.historyAfter(bucket, key, timeMs));
                     }
                     boolean included = VersionTables.OBJECT.decode(row).sinceMs() <= timeMs;
                     return new RowVerdict(
-                            included, StoreKeys.after(StoreKeys.historyOfKey(bucket, key)));
+                            included, StoreKeys.after(ObjectKeys.historyOfKey(bucket, key)));
                 };
         return new RangeScan<ListedObject>(
                         query::commonPrefix,
-                        prefix -> StoreKeys.after(StoreKeys.historyOfPrefix(bucket, prefix)),
-                        StoreKeys::historyKey,
+                        prefix -> StoreKeys.after(ObjectKeys.historyOfPrefix(bucket, prefix)),
+                        ObjectKeys::historyKey,
                         ObjectScan::listedObject,
                         query.keysMax(),
                         supersededAfterTime,
@@ -155,8 +155,8 @@ public final class ObjectScan {
         BucketId bucket = query.bucket();
         ListQuery listQuery =
                 new ListQuery(bucket, query.prefix(), query.delimiter(), "", query.entriesMax());
-        Bytes currentFrom = StoreKeys.object(bucket, query.prefix());
-        Bytes noncurrentFrom = StoreKeys.versionsOfPrefix(bucket, query.prefix());
+        Bytes currentFrom = ObjectKeys.object(bucket, query.prefix());
+        Bytes noncurrentFrom = ObjectKeys.versionsOfPrefix(bucket, query.prefix());
         Bytes currentEnd = StoreKeys.after(currentFrom);
         Bytes noncurrentEnd = StoreKeys.after(noncurrentFrom);
         if (!query.keyMarker().isEmpty()) {
@@ -168,8 +168,9 @@ public final class ObjectScan {
                 List.of(
                         new RangeScan<ListedVersion>(
                                         listQuery::commonPrefix,
-                                        prefix -> StoreKeys.after(StoreKeys.object(bucket, prefix)),
-                                        StoreKeys::objectKey,
+                                        prefix ->
+                                                StoreKeys.after(ObjectKeys.object(bucket, prefix)),
+                                        ObjectKeys::objectKey,
                                         VersionScan::current,
                                         query.entriesMax(),
                                         INCLUDE_ALL)
@@ -178,8 +179,9 @@ public final class ObjectScan {
                                         listQuery::commonPrefix,
                                         prefix ->
                                                 StoreKeys.after(
-                                                        StoreKeys.versionsOfPrefix(bucket, prefix)),
-                                        StoreKeys::versionKey,
+                                                        ObjectKeys.versionsOfPrefix(
+                                                                bucket, prefix)),
+                                        ObjectKeys::versionKey,
                                         versions.noncurrentMapper(bucket),
                                         query.entriesMax(),
                                         INCLUDE_ALL)
@@ -191,15 +193,15 @@ public final class ObjectScan {
         BucketId bucket = query.bucket();
         ListQuery listQuery =
                 new ListQuery(bucket, query.prefix(), query.delimiter(), "", query.uploadsMax());
-        Bytes from = StoreKeys.uploadsOfPrefix(bucket, query.prefix());
+        Bytes from = ObjectKeys.uploadsOfPrefix(bucket, query.prefix());
         Bytes end = StoreKeys.after(from);
         if (!query.keyMarker().isEmpty()) {
             from = max(from, uploadsFrom(query, listQuery));
         }
         return new RangeScan<ListedUpload>(
                         listQuery::commonPrefix,
-                        prefix -> StoreKeys.after(StoreKeys.uploadsOfPrefix(bucket, prefix)),
-                        StoreKeys::uploadKey,
+                        prefix -> StoreKeys.after(ObjectKeys.uploadsOfPrefix(bucket, prefix)),
+                        ObjectKeys::uploadKey,
                         ObjectScan::listedUpload,
                         query.uploadsMax(),
                         INCLUDE_ALL)
@@ -209,11 +211,12 @@ public final class ObjectScan {
     private static Bytes uploadsFrom(UploadsQuery query, ListQuery listQuery) {
         String marker = query.keyMarker();
         if (query.uploadIdMarker() != null) {
-            return StoreKeys.next(StoreKeys.upload(query.bucket(), marker, query.uploadIdMarker()));
+            return StoreKeys.next(
+                    ObjectKeys.upload(query.bucket(), marker, query.uploadIdMarker()));
         }
         return marker.equals(listQuery.commonPrefix(marker))
-                ? StoreKeys.after(StoreKeys.uploadsOfPrefix(query.bucket(), marker))
-                : StoreKeys.after(StoreKeys.uploadsOfKey(query.bucket(), marker));
+                ? StoreKeys.after(ObjectKeys.uploadsOfPrefix(query.bucket(), marker))
+                : StoreKeys.after(ObjectKeys.uploadsOfKey(query.bucket(), marker));
     }
 
     private static Item<ListedObject> listedObject(String key, byte[] row) {

@@ -93,23 +93,23 @@ public final class ObjectTables {
             ObjectCommand command, ObjectState before, ObjectState after, CommandTimestamp at) {
         if (command instanceof ForBucket forBucket
                 && !Objects.equals(before.fence(), after.fence())) {
-            write(FENCE, StoreKeys.fence(forBucket.bucket()), after.fence());
+            write(FENCE, ObjectKeys.fence(forBucket.bucket()), after.fence());
         }
         if (command instanceof ForBucket forBucket && !before.rules().equals(after.rules())) {
-            rows.put(RULES, StoreKeys.rules(forBucket.bucket()), new RulesRow(after.rules()));
+            rows.put(RULES, ObjectKeys.rules(forBucket.bucket()), new RulesRow(after.rules()));
         }
         if (command instanceof ForBucket forBucket
                 && !before.lifecycle().equals(after.lifecycle())) {
             write(
                     LIFECYCLE,
-                    StoreKeys.lifecycle(forBucket.bucket()),
+                    ObjectKeys.lifecycle(forBucket.bucket()),
                     after.lifecycle().equals(Lifecycle.NONE) ? null : after.lifecycle());
         }
         if (command instanceof ForBucket forBucket
                 && !before.notifications().equals(after.notifications())) {
             write(
                     NOTIFICATIONS,
-                    StoreKeys.notifications(forBucket.bucket()),
+                    ObjectKeys.notifications(forBucket.bucket()),
                     after.notifications().equals(BucketNotifications.NONE)
                             ? null
                             : after.notifications());
@@ -165,9 +165,9 @@ public final class ObjectTables {
         List<UploadPart> parts = new ArrayList<>(); // at most 10,000
         BucketId bucket = command.bucket();
         rows.scan(
-                StoreKeys.part(bucket, command.key(), upload, 0),
+                ObjectKeys.part(bucket, command.key(), upload, 0),
                 StoreKeys.after(
-                        StoreKeys.part(bucket, command.key(), upload, UploadPart.NUMBER_MAX)),
+                        ObjectKeys.part(bucket, command.key(), upload, UploadPart.NUMBER_MAX)),
                 (_, row) -> parts.add(PART.decode(row)));
         return parts;
     }
@@ -177,26 +177,26 @@ public final class ObjectTables {
     }
 
     BucketRules rules(BucketId bucket) {
-        RulesRow row = rows.findCached(RULES, StoreKeys.rules(bucket));
+        RulesRow row = rows.findCached(RULES, ObjectKeys.rules(bucket));
         return row == null ? BucketRules.NONE : row.rules();
     }
 
     Lifecycle lifecycle(BucketId bucket) {
-        Lifecycle lifecycle = rows.findCached(LIFECYCLE, StoreKeys.lifecycle(bucket));
+        Lifecycle lifecycle = rows.findCached(LIFECYCLE, ObjectKeys.lifecycle(bucket));
         return lifecycle == null ? Lifecycle.NONE : lifecycle;
     }
 
     private BucketNotifications notifications(BucketId bucket) {
-        BucketNotifications row = rows.findCached(NOTIFICATIONS, StoreKeys.notifications(bucket));
+        BucketNotifications row = rows.findCached(NOTIFICATIONS, ObjectKeys.notifications(bucket));
         return row == null ? BucketNotifications.NONE : row;
     }
 
     @Nullable UploadRow upload(BucketId bucket, String key, UploadId upload) {
-        return rows.find(UPLOAD, StoreKeys.upload(bucket, key, upload));
+        return rows.find(UPLOAD, ObjectKeys.upload(bucket, key, upload));
     }
 
     @Nullable FenceRow fence(BucketId bucket) {
-        return rows.findCached(FENCE, StoreKeys.fence(bucket));
+        return rows.findCached(FENCE, ObjectKeys.fence(bucket));
     }
 
     @Nullable PartPage parts(
@@ -208,8 +208,8 @@ public final class ObjectTables {
         List<UploadPart> parts = new ArrayList<>();
         boolean[] more = {false};
         rows.scan(
-                StoreKeys.part(bucket, key, upload, afterPart + 1),
-                StoreKeys.after(StoreKeys.part(bucket, key, upload, UploadPart.NUMBER_MAX)),
+                ObjectKeys.part(bucket, key, upload, afterPart + 1),
+                StoreKeys.after(ObjectKeys.part(bucket, key, upload, UploadPart.NUMBER_MAX)),
                 (_, value) -> {
                     more[0] = parts.size() == partsMax;
                     if (!more[0]) {
@@ -228,7 +228,7 @@ public final class ObjectTables {
         if (upload != null && uploadRow != null) {
             for (int number : numbers) {
                 UploadPart part =
-                        rows.find(PART, StoreKeys.part(bucket, command.key(), upload, number));
+                        rows.find(PART, ObjectKeys.part(bucket, command.key(), upload, number));
                 if (part != null) {
                     parts.put(number, part);
                 }
@@ -267,16 +267,16 @@ public final class ObjectTables {
     }
 
     private boolean isEmpty(BucketId bucket) {
-        return rows.isEmpty(StoreKeys.ofBucket('o', bucket))
-                && rows.isEmpty(StoreKeys.ofBucket('v', bucket))
-                && rows.isEmpty(StoreKeys.ofBucket('u', bucket));
+        return rows.isEmpty(ObjectKeys.ofBucket('o', bucket))
+                && rows.isEmpty(ObjectKeys.ofBucket('v', bucket))
+                && rows.isEmpty(ObjectKeys.ofBucket('u', bucket));
     }
 
     private void storeUpload(
             ForKey command, UploadId upload, ObjectState before, ObjectState after) {
         BucketId bucket = command.bucket();
         if (!Objects.equals(before.upload(), after.upload())) {
-            write(UPLOAD, StoreKeys.upload(bucket, command.key(), upload), after.upload());
+            write(UPLOAD, ObjectKeys.upload(bucket, command.key(), upload), after.upload());
         }
         if (after.upload() == null) {
             dropParts(bucket, command.key(), upload);
@@ -286,7 +286,7 @@ public final class ObjectTables {
             if (!part.getValue().equals(before.parts().get(part.getKey()))) {
                 rows.put(
                         PART,
-                        StoreKeys.part(bucket, command.key(), upload, part.getKey()),
+                        ObjectKeys.part(bucket, command.key(), upload, part.getKey()),
                         part.getValue());
             }
         }
@@ -295,8 +295,8 @@ public final class ObjectTables {
     private void dropParts(BucketId bucket, String key, UploadId upload) {
         List<Bytes> keys = new ArrayList<>(); // at most 10,000
         rows.scan(
-                StoreKeys.part(bucket, key, upload, 0),
-                StoreKeys.after(StoreKeys.part(bucket, key, upload, UploadPart.NUMBER_MAX)),
+                ObjectKeys.part(bucket, key, upload, 0),
+                StoreKeys.after(ObjectKeys.part(bucket, key, upload, UploadPart.NUMBER_MAX)),
                 (row, _) -> keys.add(row));
         keys.forEach(rows::drop);
     }

@@ -7,7 +7,6 @@ import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.store.Rows;
-import io.cyxcloud.placement.store.StoreKeys;
 
 import java.util.Collection;
 
@@ -26,14 +25,14 @@ final class StoredSizes {
     }
 
     StoredSize of(BucketId bucket) {
-        StoredSize known = rows.find(SIZE, StoreKeys.storedSize(bucket));
+        StoredSize known = rows.find(SIZE, ObjectKeys.storedSize(bucket));
         return known == null ? StoredSize.NONE : known;
     }
 
     /** Adds a delta to a bucket's size. Call it before the rows change. */
     void add(BucketId bucket, StoredSize change) {
         if (!change.equals(StoredSize.NONE)) {
-            rows.put(SIZE, StoreKeys.storedSize(bucket), of(bucket).plus(change));
+            rows.put(SIZE, ObjectKeys.storedSize(bucket), of(bucket).plus(change));
         }
     }
 

@@ -36,7 +36,7 @@ final class VersionScan {
     Start start(VersionsQuery query, ListQuery listQuery) {
         BucketId bucket = query.bucket();
         String key = query.keyMarker();
-        Bytes current = StoreKeys.object(bucket, key);
+        Bytes current = ObjectKeys.object(bucket, key);
         VersionName marker = query.versionMarker();
         Optional<Long> after = marker == null ? Optional.empty() : sequence(bucket, key, marker);
         if (after.isPresent()) {
@@ -44,16 +44,16 @@ final class VersionScan {
             boolean isAfterMarker = row != null && row.sequence() < after.get();
             return new Start(
                     isAfterMarker ? current : StoreKeys.next(current),
-                    StoreKeys.next(StoreKeys.version(bucket, key, after.get())));
+                    StoreKeys.next(ObjectKeys.version(bucket, key, after.get())));
         }
         boolean isPrefix = key.equals(listQuery.commonPrefix(key));
         return isPrefix
                 ? new Start(
                         StoreKeys.after(current),
-                        StoreKeys.after(StoreKeys.versionsOfPrefix(bucket, key)))
+                        StoreKeys.after(ObjectKeys.versionsOfPrefix(bucket, key)))
                 : new Start(
                         StoreKeys.next(current),
-                        StoreKeys.after(StoreKeys.versionsOfKey(bucket, key)));
+                        StoreKeys.after(ObjectKeys.versionsOfKey(bucket, key)));
     }
 
     static Item<ListedVersion> current(String key, byte[] row) {

@@ -66,12 +66,12 @@ public final class VersionTables {
      * marker.
      */
     @Nullable ObjectRow current(BucketId bucket, String key) {
-        return rows.find(OBJECT, StoreKeys.object(bucket, key));
+        return rows.find(OBJECT, ObjectKeys.object(bucket, key));
     }
 
     /** Returns a noncurrent version or a delete marker, without inline bytes. */
     @Nullable VersionRow noncurrent(BucketId bucket, String key, long sequence) {
-        return rows.find(VERSION, StoreKeys.version(bucket, key, sequence));
+        return rows.find(VERSION, ObjectKeys.version(bucket, key, sequence));
     }
 
     /** Loads the noncurrent versions that the command can affect; see {@link ObjectState}. */
@@ -123,8 +123,8 @@ public final class VersionTables {
         List<VersionRow> newer = new ArrayList<>();
         sequence.ifPresent(at ->
                 rows.scanBackward(
-                        StoreKeys.versionsOfKey(bucket, key),
-                        StoreKeys.version(bucket, key, at),
+                        ObjectKeys.versionsOfKey(bucket, key),
+                        ObjectKeys.version(bucket, key, at),
                         (_, row) -> {
                             newer.add(VERSION.decode(row));
                             return newer.size() <= LifecycleRule.NEWER_NONCURRENT_MAX;
@@ -179,7 +179,7 @@ public final class VersionTables {
             case Streamed _ -> row;
             case Inline inline when inline.ciphertext().size() > 0 -> row;
             case Inline inline -> {
-                byte[] ciphertext = rows.findBytes(StoreKeys.inline(bucket, key, row.sequence()));
+                byte[] ciphertext = rows.findBytes(ObjectKeys.inline(bucket, key, row.sequence()));
                 if (ciphertext == null) {
                     throw new IllegalStateException("the inline bytes of " + key + " are missing");
                 }
@@ -225,7 +225,7 @@ public final class VersionTables {
 
     /** Returns the sequence of the null version, if it is not the current object. */
     Optional<Long> nullSequence(BucketId bucket, String key) {
-        byte[] at = rows.findBytes(StoreKeys.nullVersion(bucket, key));
+        byte[] at = rows.findBytes(ObjectKeys.nullVersion(bucket, key));
         return at == null ? Optional.empty() : Optional.of(ByteBuffer.wrap(at).getLong());
     }
 
@@ -238,7 +238,7 @@ public final class VersionTables {
             history.erase(bucket, key, erased, after.history().erasedMs());
         }
         if (!Objects.equals(before.row(), after.row())) {
-            Bytes current = StoreKeys.object(bucket, key);
+            Bytes current = ObjectKeys.object(bucket, key);
             if (before.row() != null && !erased.contains(before.row().id())) {
                 history.archive(bucket, key, before.row(), at);
             }
@@ -265,12 +265,12 @@ public final class VersionTables {
             SortedMap<Long, VersionRow> after) {
         for (long sequence : before.keySet()) {
             if (!after.containsKey(sequence)) {
-                rows.drop(StoreKeys.version(bucket, key, sequence));
+                rows.drop(ObjectKeys.version(bucket, key, sequence));
             }
         }
         after.forEach((sequence, row) -> {
             if (!row.equals(before.get(sequence))) {
-                rows.put(VERSION, StoreKeys.version(bucket, key, sequence), withoutBytes(row));
+                rows.put(VERSION, ObjectKeys.version(bucket, key, sequence), withoutBytes(row));
             }
         });
     }
@@ -283,7 +283,7 @@ public final class VersionTables {
         Optional<Long> previous = nullSequence(before);
         Optional<Long> updated = nullSequence(after);
         if (!previous.equals(updated)) {
-            Bytes at = StoreKeys.nullVersion(bucket, key);
+            Bytes at = ObjectKeys.nullVersion(bucket, key);
             updated.ifPresentOrElse(
                     sequence ->
                             rows.putBytes(
@@ -303,7 +303,7 @@ public final class VersionTables {
         previous.forEach((sequence, row) -> {
             ObjectRow successor = updated.get(sequence);
             if (successor == null || !successor.id().equals(row.id())) {
-                Bytes inlineKey = StoreKeys.inline(bucket, key, sequence);
+                Bytes inlineKey = ObjectKeys.inline(bucket, key, sequence);
                 byte[] ciphertext = rows.findBytes(inlineKey);
                 if (ciphertext != null && !after.history().erased().contains(row.id())) {
                     history.archiveInlineBytes(bucket, key, row.id(), ciphertext, at);
@@ -318,14 +318,14 @@ public final class VersionTables {
                     && inline.ciphertext().size()
                             > 0) { // Empty bytes mean that the row was loaded from the store.
                 rows.putBytes(
-                        StoreKeys.inline(bucket, key, sequence), inline.ciphertext().toArray());
+                        ObjectKeys.inline(bucket, key, sequence), inline.ciphertext().toArray());
             }
         });
     }
 
     /** Returns the newest {@code count} noncurrent versions and delete markers. */
     List<VersionRow> newest(BucketId bucket, String key, int count) {
-        Bytes prefix = StoreKeys.versionsOfKey(bucket, key);
+        Bytes prefix = ObjectKeys.versionsOfKey(bucket, key);
         List<VersionRow> found = new ArrayList<>(count);
         rows.scan(
                 prefix,

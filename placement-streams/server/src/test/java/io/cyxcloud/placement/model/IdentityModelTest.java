@@ -26,6 +26,7 @@ import io.cyxcloud.placement.identity.core.EntityDecider;
 import io.cyxcloud.placement.identity.core.IdentityDecider;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.core.Decision;
+import io.cyxcloud.placement.store.KeyBuilder;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import io.cyxcloud.testkit.Seeds;
@@ -218,8 +219,9 @@ class IdentityModelTest {
         tables.users()
                 .forEach(user ->
                         user.keys()
-                                .forEach(
-                                        key -> expected.add(StoreKeys.accessKey(key.accessKey()))));
+                                .forEach(key ->
+                                        expected.add(
+                                                new KeyBuilder('a').text(key.accessKey()).key())));
         assertThat(new HashSet<>(rows('a'))).as("-Dseed=%d", seed).isEqualTo(expected);
     }
 

@@ -1,0 +1,47 @@
+package io.cyxcloud.placement.bucket;
+
+import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.placement.store.KeyBuilder;
+import io.cyxcloud.placement.store.StoreKeys;
+
+import org.apache.kafka.common.utils.Bytes;
+
+/**
+ * Builds the keys of the bucket store; {@link StoreKeys} has the conventions. Sizes are in bytes.
+ *
+ * <pre>
+ * 'B'  escaped-owner name                         index of buckets by owner; no value
+ * 'C'  [escaped-owner]                            bucket count of the owner or of the cluster
+ * 'b'  name                                       bucket
+ * 'd'  escaped-name setting                       configuration document of a bucket
+ * </pre>
+ */
+final class BucketKeys {
+
+    private BucketKeys() {}
+
+    static Bytes bucket(String name) {
+        return new KeyBuilder('b').text(name).key();
+    }
+
+    static Bytes ownedBucket(String owner, String name) {
+        return new KeyBuilder('B').escaped(owner).text(name).key();
+    }
+
+    static Bytes bucketCount() {
+        return StoreKeys.table('C');
+    }
+
+    static Bytes bucketCount(String owner) {
+        return new KeyBuilder('C').escaped(owner).key();
+    }
+
+    static Bytes setting(String name, BucketSetting setting) {
+        return new KeyBuilder('d').escaped(name).text(setting.name()).key();
+    }
+
+    /** Returns the key prefix of all configuration documents of a bucket. */
+    static Bytes settings(String name) {
+        return new KeyBuilder('d').escaped(name).key();
+    }
+}

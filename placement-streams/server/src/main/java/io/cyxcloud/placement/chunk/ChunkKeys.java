@@ -1,0 +1,112 @@
+package io.cyxcloud.placement.chunk;
+
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.store.KeyBuilder;
+
+import org.apache.kafka.common.utils.Bytes;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+
+/**
+ * Builds the keys of the chunk store; {@link StoreKeys} has the conventions. Sizes are in bytes.
+ *
+ * <pre>
+ * 'T'  partition(4)                               latest history trim of an object partition
+ * 'W'                                             a scan for trimmed streams is pending; no value
+ * 'c'  stream(16) index(4)                        chunk
+ * 'f'  partition(4)                               watermark of an object partition
+ * 'g'                                             down and draining nodes
+ * 'h'  escaped-node stream(16)                    index of streams with a current, former or
+ *                                                 planned shard on the node; no value
+ * 'q'  due(8) stream(16)                          index of streams by due time; no value
+ * 't'  stream(16)                                 stream
+ * 'w'  node                                       position of the scan over the node's chunks
+ * </pre>
+ */
+final class ChunkKeys {
+    private static final int UUID_BYTES = 16;
+
+    private ChunkKeys() {}
+
+    static Bytes chunk(StreamId stream, int index) {
+        return new KeyBuilder('c').uuid(stream.value()).number(index, 4).key();
+    }
+
+    /** Returns the key prefix of all chunks of a stream. */
+    static Bytes chunks(StreamId stream) {
+        return new KeyBuilder('c').uuid(stream.value()).key();
+    }
+
+    /** Extracts the chunk index from a chunk key. */
+    static int chunkIndex(Bytes row) {
+        return ByteBuffer.wrap(row.get()).getInt(1 + UUID_BYTES);
+    }
+
+    static Bytes due(long dueMs, StreamId stream) {
+        return new KeyBuilder('q').number(dueMs).uuid(stream.value()).key();
+    }
+
+    /** Returns the exclusive upper bound of the keys of streams that are due before a time. */
+    static Bytes dueBefore(long dueMs) {
+        return new KeyBuilder('q').number(dueMs).key();
+    }
+
+    /** Extracts the stream id from a due index key. */
+    static StreamId dueStream(Bytes row) {
+        ByteBuffer key = ByteBuffer.wrap(row.get(), 1 + Long.BYTES, UUID_BYTES);
+        return new StreamId(new UUID(key.getLong(), key.getLong()));
+    }
+
+    /** Extracts the due time in Unix ms from a due index key. */
+    static long dueMs(Bytes row) {
+        return ByteBuffer.wrap(row.get()).getLong(1);
+    }
+
+    static Bytes watermark(int partition) {
+        return new KeyBuilder('f').number(partition, 4).key();
+    }
+
+    static Bytes stream(StreamId stream) {
+        return new KeyBuilder('t').uuid(stream.value()).key();
+    }
+
+    static Bytes nodesDown() {
+        return new KeyBuilder('g').key();
+    }
+
+    static Bytes streamOnNode(NodeId node, StreamId stream) {
+        return new KeyBuilder('h').escaped(node.value()).uuid(stream.value()).key();
+    }
+
+    /** Returns the key prefix of all streams on a node. */
+    static Bytes streamsOnNode(NodeId node) {
+        return new KeyBuilder('h').escaped(node.value()).key();
+    }
+
+    /** Extracts the stream id from a key built by {@link #streamOnNode}. */
+    static StreamId streamOfNodeIndexKey(Bytes row) {
+        ByteBuffer key = ByteBuffer.wrap(row.get(), row.get().length - UUID_BYTES, UUID_BYTES);
+        return new StreamId(new UUID(key.getLong(), key.getLong()));
+    }
+
+    static Bytes nodeScan(NodeId node) {
+        return new KeyBuilder('w').text(node.value()).key();
+    }
+
+    /** Extracts the node id from a node scan key. */
+    static NodeId nodeOfScanKey(Bytes row) {
+        byte[] bytes = row.get();
+        return new NodeId(new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8));
+    }
+
+    static Bytes trim(int partition) {
+        return new KeyBuilder('T').number(partition, 4).key();
+    }
+
+    static Bytes trimScan() {
+        return new KeyBuilder('W').key();
+    }
+}

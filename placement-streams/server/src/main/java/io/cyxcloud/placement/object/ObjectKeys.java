@@ -1,0 +1,256 @@
+package io.cyxcloud.placement.object;
+
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.UploadId;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.store.KeyBuilder;
+
+import org.apache.kafka.common.utils.Bytes;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.UUID;
+
+/**
+ * Builds the keys of the object store; {@link StoreKeys} has the conventions. Sizes are in bytes.
+ *
+ * <pre>
+ * 'K'                                             log time's distance from the brokers' clock
+ * 'L'  bucket(16)                                 lifecycle configuration
+ * 'N'  bucket(16)                                 notification configuration
+ * 'S'  bucket(16)                                 stored size of the bucket
+ * 'X'  bucket(16) escaped-key                     time of the key's latest erasure
+ * 'Y'                                             history trim cutoff, Unix ms
+ * 'i'  bucket(16) escaped-key ~sequence(8)        inline ciphertext of a small object's version
+ * 'j'  bucket(16) escaped-key version(16)         inline ciphertext of a removed version
+ * 'k'  bucket(16) escaped-key until(8) offset(8)  history row, superseded by that command
+ * 'n'  bucket(16) escaped-key                     sequence of the null version, if it is in 'v'
+ * 'o'  bucket(16) key                             current version, if it is an object; UTF-8, so
+ *                                                 scans are in S3 order
+ * 'p'  bucket(16) escaped-key upload(16) part(2)  part
+ * 'r'  bucket(16)                                 bucket rules
+ * 's'  bucket(16)                                 bucket fence
+ * 'u'  bucket(16) escaped-key upload(16)          upload
+ * 'v'  bucket(16) escaped-key ~sequence(8)        noncurrent versions and delete markers, newest
+ *                                                 first
+ * 'x'  until(8) row-key                           purge index for 'k' and 'j'; no value
+ * 'y'                                             history purge cutoff, Unix ms
+ * </pre>
+ *
+ * <p>A version is in either 'o' or 'v', never both. The newest version is in 'o' unless it is a
+ * delete marker. An object listing therefore reads neither noncurrent versions nor deleted keys.
+ */
+final class ObjectKeys {
+    static final char LIFECYCLES = 'L';
+    private static final int UUID_BYTES = 16;
+    private static final int SEQUENCE_BYTES = 8;
+
+    private ObjectKeys() {}
+
+    static Bytes clock() {
+        return new KeyBuilder('K').key();
+    }
+
+    static Bytes object(BucketId bucket, String key) {
+        return new KeyBuilder('o').uuid(bucket.value()).text(key).key();
+    }
+
+    /** Extracts the bucket id from a key that starts with one, such as an object's. */
+    static BucketId bucketOf(Bytes row) {
+        ByteBuffer bytes = ByteBuffer.wrap(row.get(), 1, UUID_BYTES);
+        return new BucketId(new UUID(bytes.getLong(), bytes.getLong()));
+    }
+
+    /** Extracts the object key from the key of a current version. */
+    static String objectKey(Bytes row) {
+        byte[] bytes = row.get();
+        return new String(
+                bytes, 1 + UUID_BYTES, bytes.length - 1 - UUID_BYTES, StandardCharsets.UTF_8);
+    }
+
+    static Bytes rules(BucketId bucket) {
+        return new KeyBuilder('r').uuid(bucket.value()).key();
+    }
+
+    static Bytes storedSize(BucketId bucket) {
+        return new KeyBuilder('S').uuid(bucket.value()).key();
+    }
+
+    static Bytes lifecycle(BucketId bucket) {
+        return new KeyBuilder(LIFECYCLES).uuid(bucket.value()).key();
+    }
+
+    static Bytes notifications(BucketId bucket) {
+        return new KeyBuilder('N').uuid(bucket.value()).key();
+    }
+
+    /** Returns the key of the row that stores the sequence of a noncurrent null version. */
+    static Bytes nullVersion(BucketId bucket, String key) {
+        return new KeyBuilder('n').uuid(bucket.value()).escaped(key).key();
+    }
+
+    static Bytes version(BucketId bucket, String key, long sequence) {
+        return new KeyBuilder('v')
+                .uuid(bucket.value())
+                .escaped(key)
+                .number(~sequence, SEQUENCE_BYTES)
+                .key();
+    }
+
+    static Bytes inline(BucketId bucket, String key, long sequence) {
+        return new KeyBuilder('i')
+                .uuid(bucket.value())
+                .escaped(key)
+                .number(~sequence, SEQUENCE_BYTES)
+                .key();
+    }
+
+    static Bytes trimmedBefore() {
+        return new KeyBuilder('Y').key();
+    }
+
+    static Bytes purgedBefore() {
+        return new KeyBuilder('y').key();
+    }
+
+    /**
+     * Returns the key of the history row that was superseded by the command at {@code offset} and
+     * log time {@code untilMs} (Unix ms).
+     */
+    static Bytes history(BucketId bucket, String key, long untilMs, long offset) {
+        return new KeyBuilder('k')
+                .uuid(bucket.value())
+                .escaped(key)
+                .number(untilMs)
+                .number(offset)
+                .key();
+    }
+
+    /** Returns the lowest key of a history row that was superseded after {@code timeMs}. */
+    static Bytes historyAfter(BucketId bucket, String key, long timeMs) {
+        return history(bucket, key, timeMs + 1, 0);
+    }
+
+    static Bytes historyOfKey(BucketId bucket, String key) {
+        return new KeyBuilder('k').uuid(bucket.value()).escaped(key).key();
+    }
+
+    /** Returns the key prefix of the history of all object keys that start with {@code prefix}. */
+    static Bytes historyOfPrefix(BucketId bucket, String prefix) {
+        return withoutTerminator(historyOfKey(bucket, prefix));
+    }
+
+    /** Extracts the object key from a history key. */
+    static String historyKey(Bytes row) {
+        return escapedKey(row, 2 * Long.BYTES);
+    }
+
+    /** Extracts the time at which a history row was superseded, in Unix ms. */
+    static long historyUntilMs(Bytes row) {
+        byte[] bytes = row.get();
+        return ByteBuffer.wrap(bytes).getLong(bytes.length - 2 * Long.BYTES);
+    }
+
+    static Bytes historyInline(BucketId bucket, String key, VersionId version) {
+        return new KeyBuilder('j').uuid(bucket.value()).escaped(key).uuid(version.value()).key();
+    }
+
+    static Bytes erased(BucketId bucket, String key) {
+        return new KeyBuilder('X').uuid(bucket.value()).escaped(key).key();
+    }
+
+    /**
+     * Returns the index key that schedules a history row for purging once it leaves the history
+     * window.
+     */
+    static Bytes purgeEntry(long untilMs, Bytes row) {
+        return new KeyBuilder('x').number(untilMs).bytes(row.get()).key();
+    }
+
+    /** Returns the exclusive upper bound of the purge entries of rows superseded before a time. */
+    static Bytes purgeEntriesBefore(long untilMs) {
+        return new KeyBuilder('x').number(untilMs).key();
+    }
+
+    static long purgeEntryUntilMs(Bytes row) {
+        return ByteBuffer.wrap(row.get()).getLong(1);
+    }
+
+    /** Extracts the key of the row to purge from a purge entry. */
+    static Bytes purgeEntryTarget(Bytes row) {
+        return Bytes.wrap(Arrays.copyOfRange(row.get(), 1 + Long.BYTES, row.get().length));
+    }
+
+    /** Returns the key prefix of all noncurrent versions of an object key. */
+    static Bytes versionsOfKey(BucketId bucket, String key) {
+        return new KeyBuilder('v').uuid(bucket.value()).escaped(key).key();
+    }
+
+    /**
+     * Returns the key prefix of the noncurrent versions of all object keys that start with {@code
+     * prefix}.
+     */
+    static Bytes versionsOfPrefix(BucketId bucket, String prefix) {
+        return withoutTerminator(versionsOfKey(bucket, prefix));
+    }
+
+    /** Extracts the object key from the key of a noncurrent version. */
+    static String versionKey(Bytes row) {
+        return escapedKey(row, SEQUENCE_BYTES);
+    }
+
+    static Bytes fence(BucketId bucket) {
+        return new KeyBuilder('s').uuid(bucket.value()).key();
+    }
+
+    static Bytes upload(BucketId bucket, String key, UploadId upload) {
+        return new KeyBuilder('u').uuid(bucket.value()).escaped(key).uuid(upload.value()).key();
+    }
+
+    static Bytes uploadsOfKey(BucketId bucket, String key) {
+        return new KeyBuilder('u').uuid(bucket.value()).escaped(key).key();
+    }
+
+    /** Returns the key prefix of the uploads of all object keys that start with {@code prefix}. */
+    static Bytes uploadsOfPrefix(BucketId bucket, String prefix) {
+        return withoutTerminator(uploadsOfKey(bucket, prefix));
+    }
+
+    /** Extracts the object key from an upload key. */
+    static String uploadKey(Bytes row) {
+        return escapedKey(row, UUID_BYTES);
+    }
+
+    /** Removes the two-byte terminator from a key that ends with an escaped string. */
+    private static Bytes withoutTerminator(Bytes escaped) {
+        return Bytes.wrap(Arrays.copyOf(escaped.get(), escaped.get().length - 2));
+    }
+
+    private static String escapedKey(Bytes row, int bytesAfter) {
+        byte[] bytes = row.get();
+        ByteArrayOutputStream key = new ByteArrayOutputStream(bytes.length);
+        for (int i = 1 + UUID_BYTES; i < bytes.length - bytesAfter - 2; i++) {
+            key.write(bytes[i]);
+            if (bytes[i] == 0) {
+                i++; // Skip the escape byte.
+            }
+        }
+        return key.toString(StandardCharsets.UTF_8);
+    }
+
+    static Bytes part(BucketId bucket, String key, UploadId upload, int number) {
+        return new KeyBuilder('p')
+                .uuid(bucket.value())
+                .escaped(key)
+                .uuid(upload.value())
+                .number(number, 2)
+                .key();
+    }
+
+    /** Returns the key prefix of all rows of a bucket in a table. */
+    static Bytes ofBucket(char table, BucketId bucket) {
+        return new KeyBuilder(table).uuid(bucket.value()).key();
+    }
+}
