@@ -150,6 +150,18 @@ class ArchitectureTest {
     }
 
     @Test
+    void allAggregatesShareOneProcessor() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.cyxcloud.placement..")
+                .and()
+                .doNotHaveSimpleName("FoldProcessor")
+                .should()
+                .beAssignableTo("org.apache.kafka.streams.processor.api.Processor")
+                .check(CLASSES);
+    }
+
+    @Test
     void kafkaProtocolInternalsStayBehindEndOffsetSource() {
         String endOffsets = "io.cyxcloud.placement.endoffsets";
         noClasses()
