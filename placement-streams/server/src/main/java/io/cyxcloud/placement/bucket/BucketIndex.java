@@ -20,9 +20,7 @@ import java.util.function.Predicate;
  * Lists and counts buckets, for the cluster or for one owner. An index by owner and a counter per
  * owner make a page cost as much as the rows it returns, and a count one lookup.
  *
- * <p>Index and counters are functions of the bucket rows. A store that has buckets but no index is
- * indexed by its next event; until then reads scan the bucket rows. Written by the task's thread;
- * read like {@link Rows}.
+ * <p>Written by the task's thread; read like {@link Rows}.
  */
 final class BucketIndex {
     private static final AvroCodec<BucketRow> BUCKET = AvroCodec.strict(BucketRow.class);
@@ -49,29 +47,7 @@ final class BucketIndex {
 
     /** Returns the number of buckets of an owner id, or of the cluster if {@code owner} is null. */
     long count(@Nullable String owner) {
-        if (isBuilt()) {
-            return counter(
-                    owner == null ? BucketKeys.bucketCount() : BucketKeys.bucketCount(owner));
-        }
-        long[] count = {0};
-        scan(owner, "", "", _ -> ++count[0] > 0);
-        return count[0];
-    }
-
-    /** Builds the index if the store has none. Call it before an event changes the bucket rows. */
-    void build() {
-        if (isBuilt()) {
-            return;
-        }
-        List<BucketRow> all = new ArrayList<>();
-        scan(null, "", "", all::add);
-        for (BucketRow row : all) {
-            rows.mark(BucketKeys.ownedBucket(row.owner(), row.name()));
-            increment(BucketKeys.bucketCount(row.owner()), 1);
-        }
-        increment(
-                BucketKeys.bucketCount(),
-                all.size()); // Written last, because readers use the index once this row exists.
+        return counter(owner == null ? BucketKeys.bucketCount() : BucketKeys.bucketCount(owner));
     }
 
     void add(String owner, String name) {
@@ -86,10 +62,6 @@ final class BucketIndex {
         increment(BucketKeys.bucketCount(), -1);
     }
 
-    private boolean isBuilt() {
-        return rows.findBytes(BucketKeys.bucketCount()) != null;
-    }
-
     private void scan(
             @Nullable String owner, String prefix, String after, Predicate<BucketRow> visitor) {
         Predicate<@Nullable BucketRow> owned =
@@ -98,7 +70,7 @@ final class BucketIndex {
                         row == null
                                 || (owner != null && !owner.equals(row.owner()))
                                 || visitor.test(row);
-        if (owner == null || !isBuilt()) {
+        if (owner == null) {
             Bytes first = BucketKeys.bucket(prefix);
             rows.scan(
                     from(first, BucketKeys.bucket(after)),
@@ -129,7 +101,7 @@ final class BucketIndex {
         return count == null ? 0 : ByteBuffer.wrap(count).getLong();
     }
 
-    /** A counter of zero has no row, so a rebuilt index equals one that followed every event. */
+    /** A counter of zero has no row, so an owner without buckets takes no space. */
     private void increment(Bytes key, long by) {
         long count = counter(key) + by;
         if (count < 0) {
@@ -137,7 +109,7 @@ final class BucketIndex {
         }
         if (count > 0) {
             rows.putBytes(key, ByteBuffer.allocate(Long.BYTES).putLong(count).array());
-        } else if (by != 0) {
+        } else {
             rows.drop(key);
         }
     }

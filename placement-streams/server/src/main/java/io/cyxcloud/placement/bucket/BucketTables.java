@@ -62,7 +62,6 @@ public final class BucketTables {
     public void store(BucketEvent event) {
         Bytes key = BucketKeys.bucket(event.name());
         BucketRow before = bucket(event.name());
-        index.build();
         BucketFold.apply(before, event)
                 .ifPresentOrElse(row -> rows.put(BUCKET, key, row), () -> rows.drop(key));
         switch (event) {

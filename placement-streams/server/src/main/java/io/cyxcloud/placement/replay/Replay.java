@@ -100,10 +100,8 @@ public final class Replay {
                 new FoldLimits(
                         MembershipLimits.DEFAULT,
                         garbage,
-                        reader.partitions(AggregateKind.OBJECTS.inputs().getFirst())
-                                .size(),
-                        reader.partitions(AggregateKind.CHUNKS.inputs().getFirst())
-                                .size(),
+                        reader.partitions(AggregateKind.OBJECTS.inputs().getFirst()).size(),
+                        reader.partitions(AggregateKind.CHUNKS.inputs().getFirst()).size(),
                         _ -> {});
         try (ReplayedTable folded =
                 new ReplayedTable(

@@ -46,9 +46,8 @@ public final class Rows {
      * Like {@link #find}, but caches the result. Use it for rows that most commands and reads need.
      * A key must always be read with the same codec.
      */
-    @SuppressWarnings("unchecked")
-    public // The cached value was decoded by the same codec.
-    <T> @Nullable T findCached(AvroCodec<T> codec, Bytes key) {
+    @SuppressWarnings("unchecked") // The cached value was decoded by the same codec.
+    public <T> @Nullable T findCached(AvroCodec<T> codec, Bytes key) {
         CachedRow known = cache.get(key);
         if (known == null) {
             if (cache.size() >= CACHED_ROWS_MAX || cachedBytes.get() >= CACHED_BYTES_MAX) {

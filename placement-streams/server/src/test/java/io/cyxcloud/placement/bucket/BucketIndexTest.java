@@ -10,13 +10,10 @@ import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.placement.model.MapStore;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.store.Rows;
-import io.cyxcloud.placement.store.StoreKeys;
 import io.cyxcloud.testkit.Seeds;
 
-import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.SortedMap;
@@ -44,7 +41,7 @@ class BucketIndexTest {
     }
 
     @Test
-    void pagesMatchTheModelWithAndWithoutAnIndex() {
+    void pagesMatchTheModel() {
         Random random = new Random(Seeds.next());
         TreeMap<String, String> model = new TreeMap<>();
         for (int step = 0; step < 3_000; step++) {
@@ -55,9 +52,6 @@ class BucketIndexTest {
                 String owner = OWNERS.get(random.nextInt(OWNERS.size()));
                 model.put(name, owner);
                 create(name, owner);
-            }
-            if (random.nextInt(50) == 0) {
-                dropIndex();
             }
             String owner = random.nextBoolean() ? null : OWNERS.get(random.nextInt(OWNERS.size()));
             assertMatches(
@@ -92,16 +86,15 @@ class BucketIndexTest {
     }
 
     @Test
-    void aRebuiltIndexEqualsOneThatFollowedEveryEvent() {
-        create("gone", "b");
-        delete("gone");
+    void deletedBucketsLeaveNoIndexRows() {
         create("one", "a");
+        List<String> before = store.dump();
         create("two", "a");
-        List<String> followed = store.dump();
+        create("other", "b");
         delete("two");
-        dropIndex();
-        create("two", "a");
-        assertThat(store.dump()).isEqualTo(followed);
+        delete("other");
+
+        assertThat(store.dump()).isEqualTo(before);
     }
 
     @Test
@@ -121,17 +114,5 @@ class BucketIndexTest {
                                         Given.command(3), "new", Given.BUCKET, "owner-7", "", 1)))
                 .isEqualTo(1_000);
         assertThat(store.rowsRead() - before).isLessThan(30);
-    }
-
-    /**
-     * Removes the index, leaving the store as a release without the index would have written it.
-     */
-    private void dropIndex() {
-        for (char table : "BC".toCharArray()) {
-            List<Bytes> keys = new ArrayList<>();
-            Bytes first = StoreKeys.table(table);
-            rows.scan(first, StoreKeys.after(first), (key, _) -> keys.add(key));
-            keys.forEach(rows::drop);
-        }
     }
 }

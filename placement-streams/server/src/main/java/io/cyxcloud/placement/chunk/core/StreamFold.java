@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  */
 public final class StreamFold {
     /** The action that is due for a stream. */
-    public enum Due {
+    enum Due {
         /** Nothing is due yet. */
         NOTHING,
         /** Check that every chunk has its write quorum and that every shard was acknowledged. */
@@ -112,7 +112,7 @@ public final class StreamFold {
      * Releases a stream that its writer abandoned. A stream that was committed anyway is not
      * affected.
      */
-    public static StreamRow abandoned(StreamRow row) {
+    static StreamRow abandoned(StreamRow row) {
         return row.sources().isEmpty() ? erased(row) : row;
     }
 
@@ -135,7 +135,7 @@ public final class StreamFold {
     }
 
     /** Applies the placement of one of the stream's chunks. */
-    public static StreamRow placed(StreamRow row, ChunkPlaced placed, GarbageLimits limits) {
+    static StreamRow placed(StreamRow row, ChunkPlaced placed, GarbageLimits limits) {
         boolean toBeChecked = row.checkMs() > 0 || row.phase() != StreamPhase.KEPT;
         if (row.placed() && row.leaseEndMs() >= placed.leaseEndMs() && toBeChecked) {
             return row;
@@ -167,7 +167,7 @@ public final class StreamFold {
      *
      * @param reportedMs the time in the event that named the stream, Unix ms
      */
-    public static StreamRow unplaced(long reportedMs) {
+    static StreamRow unplaced(long reportedMs) {
         return StreamRow.EMPTY.withDue(Math.max(1, reportedMs));
     }
 
@@ -200,12 +200,12 @@ public final class StreamFold {
     }
 
     /** Returns whether the stream is being deleted or is already deleted, and has no owner. */
-    public static boolean isBeingDeleted(StreamRow row) {
+    static boolean isBeingDeleted(StreamRow row) {
         return row.phase() != StreamPhase.KEPT && row.owners().isEmpty();
     }
 
     /** Returns the action that is due at {@code nowMs}. */
-    public static Due due(StreamRow row, long nowMs, GarbageLimits limits) {
+    static Due due(StreamRow row, long nowMs, GarbageLimits limits) {
         if (row.phase() != StreamPhase.KEPT && !isBeingDeleted(row)) {
             return Due.NOTHING; // referenced again after its release, so keep the remaining shards
         }
@@ -229,7 +229,7 @@ public final class StreamFold {
     }
 
     /** Returns the row after {@link Due#NOTHING} or {@link Due#CHECK}. */
-    public static StreamRow afterCheck(StreamRow row, long nowMs, GarbageLimits limits) {
+    static StreamRow afterCheck(StreamRow row, long nowMs, GarbageLimits limits) {
         return withNextDueTime(
                 new StreamRow(
                         row.owners(),
@@ -253,8 +253,7 @@ public final class StreamFold {
      *
      * @param recheckMs the time by which the last shard should be acknowledged
      */
-    public static StreamRow checkedUpTo(
-            StreamRow row, long nowMs, long recheckMs, GarbageLimits limits) {
+    static StreamRow checkedUpTo(StreamRow row, long nowMs, long recheckMs, GarbageLimits limits) {
         StreamRow afterCheck = afterCheck(row, nowMs, limits);
         return recheckMs <= nowMs
                 ? afterCheck
@@ -262,13 +261,13 @@ public final class StreamFold {
     }
 
     /** Resumes deletion because a shard of a released or deleted stream has appeared. */
-    public static StreamRow lateShardFound(StreamRow row, int chunk, long nowMs) {
+    static StreamRow lateShardFound(StreamRow row, int chunk, long nowMs) {
         int next = row.phase() == StreamPhase.RELEASED ? Math.min(row.nextChunk(), chunk) : chunk;
         return withDeletionState(row, StreamPhase.RELEASED, next, nowMs, row.nodes(), 0);
     }
 
     /** Records that these nodes appear in the rows of the stream's chunks. */
-    public static StreamRow heldBy(StreamRow row, Collection<NodeId> nodes) {
+    static StreamRow heldBy(StreamRow row, Collection<NodeId> nodes) {
         if (row.nodes().containsAll(nodes)) {
             return row;
         }
@@ -290,7 +289,7 @@ public final class StreamFold {
      * Resets the backoff for the remaining chunks to its first step, because a chunk's last shard
      * was deleted.
      */
-    public static StreamRow chunkDeleted(StreamRow row, long nowMs, GarbageLimits limits) {
+    static StreamRow chunkDeleted(StreamRow row, long nowMs, GarbageLimits limits) {
         long soonMs = nowMs + limits.resendAfterMs();
         return row.phase() == StreamPhase.RELEASED && isBeingDeleted(row) && row.dueMs() > soonMs
                 ? withDeletionState(
@@ -299,7 +298,7 @@ public final class StreamFold {
     }
 
     /** Records one step of the deletion scan, which continues at {@code nextChunk}. */
-    public static StreamRow deletionAdvanced(StreamRow row, int nextChunk, long nowMs) {
+    static StreamRow deletionAdvanced(StreamRow row, int nextChunk, long nowMs) {
         return withDeletionState(
                 row, StreamPhase.RELEASED, nextChunk, nowMs, row.nodes(), row.deleteRoundCount());
     }
@@ -308,7 +307,7 @@ public final class StreamFold {
      * Ends a deletion pass. Schedules a retry with backoff if shards remain, and otherwise marks
      * the stream as deleted.
      */
-    public static StreamRow deletionPassEnded(
+    static StreamRow deletionPassEnded(
             StreamRow row, boolean shardsRemain, long nowMs, GarbageLimits limits) {
         return shardsRemain
                 ? withDeletionState(
