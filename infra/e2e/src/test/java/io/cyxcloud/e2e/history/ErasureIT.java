@@ -25,7 +25,7 @@ import java.time.Instant;
 @ExtendWith(SharedCluster.class)
 class ErasureIT {
     private static final Duration DELETION_TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(60);
 
     private final String data;
     private final TestBucketClient objects;

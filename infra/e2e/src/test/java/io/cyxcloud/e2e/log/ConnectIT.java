@@ -10,6 +10,7 @@ import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
 
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,16 @@ class ConnectIT {
                 .allSatisfy(placed ->
                         assertThat(placed.required("type").asText()).isEqualTo("ChunkPlaced"))
                 .anySatisfy(placed -> assertThat(placed.required("nodes")).hasSize(14));
+    }
+
+    /** JUnit logs a warning for each symbolic link that it has to delete. */
+    @AfterEach
+    void deleteLinks() throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path link : files.filter(Files::isSymbolicLink).toList()) {
+                Files.delete(link);
+            }
+        }
     }
 
     /** Other tests may have written objects of other storage classes. */

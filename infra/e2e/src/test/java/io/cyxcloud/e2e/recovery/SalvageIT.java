@@ -37,6 +37,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,6 +53,7 @@ import java.util.stream.Stream;
 @ExtendWith(SharedCluster.class)
 class SalvageIT {
     private static final String BUCKET = "salvaged";
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int PART = 5 << 20;
     private static final int SMALL = 50_000;
     private static final int SMALL_OBJECTS = 200;
@@ -192,7 +194,7 @@ class SalvageIT {
 
     /** Waits until every node that keeps a log copy has all the commit events. */
     private void awaitInLogCopies(int count) {
-        await().atMost(Duration.ofSeconds(30))
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> {
                     List<Path> copies = logCopies();
                     assertThat(copies).hasSize(3);
@@ -230,14 +232,27 @@ class SalvageIT {
     }
 
     /** Copies the disks while the nodes run, which gives the state after a power cut. */
-    private void copyDisks() throws IOException {
-        Path nodes = data.resolve("nodes");
-        try (Stream<Path> tree = Files.walk(nodes)) {
-            tree.filter(Files::isRegularFile)
+    private void copyDisks() {
+        // Background work of earlier tests may add or rename log copy files during an attempt.
+        await().atMost(TIMEOUT)
+                .ignoreException(UncheckedIOException.class)
+                .until(() -> {
+                    List<Path> files = diskFiles();
+                    if (!files.equals(diskFiles())) {
+                        return false;
+                    }
+                    files.forEach(this::copy);
+                    return true;
+                });
+    }
+
+    private List<Path> diskFiles() throws IOException {
+        try (Stream<Path> tree = Files.walk(data.resolve("nodes"))) {
+            return tree.filter(Files::isRegularFile)
                     .filter(file ->
                             file.toString().endsWith(".seg")
                                     || file.toString().contains(LogCopy.DIRECTORY))
-                    .forEach(this::copy);
+                    .toList();
         }
     }
 
@@ -245,7 +260,7 @@ class SalvageIT {
         Path target = copy.resolve(data.resolve("nodes").relativize(segment));
         try {
             Files.createDirectories(target.getParent());
-            Files.copy(segment, target);
+            Files.copy(segment, target, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
