@@ -15,6 +15,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.server.config.ByteSize;
 import io.cyxcloud.server.config.Yaml;
 
 import org.junit.jupiter.api.DynamicTest;
@@ -198,6 +199,16 @@ class ArchitectureTest {
                         ".*\\.(DurableFiles|" + disposable + "|" + syncedAfterwards + ")")
                 .should()
                 .callMethodWhere(target(owner(type(Files.class))).and(target(nameMatching(writes))))
+                .check(CLASSES);
+    }
+
+    @Test
+    void thereIsOneByteSizeAndNoOwnHistogram() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(ByteSize.class)
+                .should()
+                .haveNameMatching(".*(\\.ByteSize|(Latency|Duration)Histogram)")
                 .check(CLASSES);
     }
 
