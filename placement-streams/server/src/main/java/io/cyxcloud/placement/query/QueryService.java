@@ -37,42 +37,30 @@ import io.cyxcloud.events.query.MetadataResponse.ChunksResponse;
 import io.cyxcloud.events.query.MetadataResponse.DigestResponse;
 import io.cyxcloud.events.query.MetadataResponse.EntitiesResponse;
 import io.cyxcloud.events.query.MetadataResponse.EntityOutcomeResponse;
-import io.cyxcloud.events.query.MetadataResponse.HistoryResponse;
 import io.cyxcloud.events.query.MetadataResponse.IdentityOutcomeResponse;
-import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
 import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
 import io.cyxcloud.events.query.MetadataResponse.ObjectCountsResponse;
 import io.cyxcloud.events.query.MetadataResponse.ObjectOutcomeResponse;
-import io.cyxcloud.events.query.MetadataResponse.ObjectPageResponse;
-import io.cyxcloud.events.query.MetadataResponse.ObjectResponse;
-import io.cyxcloud.events.query.MetadataResponse.OutOfHistoryResponse;
 import io.cyxcloud.events.query.MetadataResponse.OutcomeUnknownResponse;
 import io.cyxcloud.events.query.MetadataResponse.OwnersResponse;
-import io.cyxcloud.events.query.MetadataResponse.PartsResponse;
 import io.cyxcloud.events.query.MetadataResponse.SettingResponse;
 import io.cyxcloud.events.query.MetadataResponse.StoredSizeResponse;
 import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
-import io.cyxcloud.events.query.MetadataResponse.UploadPageResponse;
 import io.cyxcloud.events.query.MetadataResponse.UsersResponse;
-import io.cyxcloud.events.query.MetadataResponse.VersionPageResponse;
 import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.MarkerRow;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.VersionRow;
-import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.bucket.BucketView;
 import io.cyxcloud.placement.chunk.ChunkView;
 import io.cyxcloud.placement.identity.IdentityView;
-import io.cyxcloud.placement.listing.core.ListingPages;
 import io.cyxcloud.placement.object.ObjectView;
+import io.cyxcloud.placement.query.ReadBarrier.WaitPolicy;
 import io.cyxcloud.placement.runtime.NotServedException;
-import io.cyxcloud.placement.runtime.OpenPartition;
-import io.cyxcloud.placement.runtime.PartitionHistory;
 import io.cyxcloud.placement.topology.ServedPartitions;
 
 import org.apache.kafka.streams.errors.InvalidStateStoreException;
@@ -99,8 +87,6 @@ import java.util.function.Supplier;
  * unreachable.
  */
 public final class QueryService implements MetadataRoute {
-    private static final int PARTS_MAX = 1_000;
-
     /**
      * A tick that was already in flight when the query arrived may be too early for it. The next
      * one cannot be.
@@ -109,6 +95,7 @@ public final class QueryService implements MetadataRoute {
 
     private final ServedPartitions served;
     private final EndOffsetSource endOffsets;
+    private final ReadBarrier barrier;
     private final PartitionOwners owners;
     private final LogTimeTicker logTime;
 
@@ -119,6 +106,7 @@ public final class QueryService implements MetadataRoute {
             LogTimeTicker logTime) {
         this.served = served;
         this.endOffsets = endOffsets;
+        this.barrier = new ReadBarrier(endOffsets);
         this.owners = owners;
         this.logTime = new CoalescingLogTimeTicker(logTime);
     }
@@ -140,34 +128,40 @@ public final class QueryService implements MetadataRoute {
             return switch (query) {
                 case FindBucket find -> {
                     BucketView view = served.bucket(query.partition());
-                    yield whenCaughtUp(
+                    yield barrier.whenCaughtUp(
                             view.open(), Topics.BUCKET_COMMANDS, () -> bucket(view, find));
                 }
                 case FindSetting find -> {
                     BucketView view = served.bucket(query.partition());
-                    yield whenCaughtUp(
+                    yield barrier.whenCaughtUp(
                             view.open(), Topics.BUCKET_COMMANDS, () -> setting(view, find));
                 }
                 case FindObject find -> {
                     ObjectView view = served.object(query.partition());
-                    yield whenCaughtUp(
-                            view.open(), Topics.OBJECT_COMMANDS, () -> object(view, find));
+                    yield barrier.whenCaughtUp(
+                            view.open(),
+                            Topics.OBJECT_COMMANDS,
+                            () -> ObjectResponses.object(view, find));
                 }
                 case FindChunks find -> {
                     ChunkView view = served.chunk(query.partition());
-                    yield whenCaughtUp(view.open(), Topics.PLACEMENTS, () -> chunks(view, find));
+                    yield barrier.whenCaughtUp(
+                            view.open(), Topics.PLACEMENTS, () -> chunks(view, find));
                 }
                 case FindBucketOutcome find -> {
                     BucketView view = served.bucket(query.partition());
-                    yield whenApplied(view.open(), find.offset(), () -> outcome(view, find));
+                    yield ReadBarrier.whenApplied(
+                            view.open(), find.offset(), () -> outcome(view, find));
                 }
                 case FindObjectOutcome find -> {
                     ObjectView view = served.object(query.partition());
-                    yield whenApplied(view.open(), find.offset(), () -> outcome(view, find));
+                    yield ReadBarrier.whenApplied(
+                            view.open(), find.offset(), () -> outcome(view, find));
                 }
                 case FindIdentityOutcome find -> {
                     IdentityView view = served.identity(query.partition());
-                    yield whenApplied(view.open(), find.offset(), () -> outcome(view, find));
+                    yield ReadBarrier.whenApplied(
+                            view.open(), find.offset(), () -> outcome(view, find));
                 }
                 case FindBuckets _,
                         FindUsers _,
@@ -209,72 +203,6 @@ public final class QueryService implements MetadataRoute {
             return null;
         }
     }
-
-    private Optional<CompletableFuture<Supplier<MetadataResponse>>> whenCaughtUp(
-            OpenPartition<?> open, Topic<?> topic, Supplier<MetadataResponse> read) {
-        CompletableFuture<Supplier<MetadataResponse>> current = new CompletableFuture<>();
-        var _ =
-                endOffsets
-                        .endOffset(topic, open.partition())
-                        .whenComplete((end, failure) -> {
-                            if (failure == null) {
-                                whenApplied(open, end - 1, read, current);
-                            } else {
-                                current.completeExceptionally(failure);
-                            }
-                        });
-        return Optional.of(current);
-    }
-
-    private static Optional<CompletableFuture<Supplier<MetadataResponse>>> whenApplied(
-            OpenPartition<?> open, long offset, Supplier<MetadataResponse> read) {
-        CompletableFuture<Supplier<MetadataResponse>> current = new CompletableFuture<>();
-        whenApplied(open, offset, read, current);
-        return Optional.of(current);
-    }
-
-    /**
-     * Completes {@code current} once the offset is applied. The read is bound to the same {@code
-     * OpenPartition} that was awaited, because the instance may reopen the partition and then lag
-     * behind.
-     */
-    private static void whenApplied(
-            OpenPartition<?> open,
-            long offset,
-            Supplier<MetadataResponse> read,
-            CompletableFuture<Supplier<MetadataResponse>> current) {
-        CompletableFuture<Void> applied = open.whenApplied(offset);
-        var _ =
-                applied.whenComplete((_, failure) -> {
-                    if (failure == null) {
-                        current.complete(() -> ifServed(open.partition(), read));
-                    } else {
-                        current.completeExceptionally(failure);
-                    }
-                });
-        var _ = // Unregister the waiter if the caller cancels.
-                current.whenComplete((_, _) -> {
-                    if (current.isCancelled()) {
-                        open.cancelWait(applied);
-                    }
-                });
-    }
-
-    private static MetadataResponse ifServed(int partition, Supplier<MetadataResponse> read) {
-        try {
-            return read.get();
-        } catch (NotServedException | InvalidStateStoreException e) {
-            return new NotOwnerResponse(partition);
-        }
-    }
-
-    /**
-     * Specifies how long, and for which condition, a query waits.
-     *
-     * @param linearizable whether to wait until all records that were in the log on arrival are
-     *     applied
-     */
-    private record WaitPolicy(long deadlineNs, boolean linearizable) {}
 
     private MetadataResponse execute(MetadataQuery query, WaitPolicy wait) {
         try {
@@ -319,19 +247,19 @@ public final class QueryService implements MetadataRoute {
         BucketView view = served.bucket(query.partition());
         return switch (query) {
             case FindBucket find -> {
-                awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
+                barrier.awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
                 yield bucket(view, find);
             }
             case FindBuckets find -> {
-                awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
+                barrier.awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
                 yield view.buckets(find);
             }
             case FindSetting find -> {
-                awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
+                barrier.awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
                 yield setting(view, find);
             }
             case FindBucketOutcome find -> {
-                awaitApplied(view.open(), find.offset(), wait);
+                ReadBarrier.awaitApplied(view.open(), find.offset(), wait);
                 yield outcome(view, find);
             }
         };
@@ -358,16 +286,16 @@ public final class QueryService implements MetadataRoute {
         IdentityView view = served.identity(query.partition());
         return switch (query) {
             case FindUsers() -> {
-                awaitCaughtUp(view.open(), Topics.IDENTITY_COMMANDS, wait);
+                barrier.awaitCaughtUp(view.open(), Topics.IDENTITY_COMMANDS, wait);
                 yield new UsersResponse(view.users());
             }
             case FindEntities find -> {
-                awaitCaughtUp(view.open(), Topics.IDENTITY_COMMANDS, wait);
+                barrier.awaitCaughtUp(view.open(), Topics.IDENTITY_COMMANDS, wait);
                 yield new EntitiesResponse(
                         view.entities(new Entity(find.kind(), find.from()), find.countMax()));
             }
             case FindIdentityOutcome find -> {
-                awaitApplied(view.open(), find.offset(), wait);
+                ReadBarrier.awaitApplied(view.open(), find.offset(), wait);
                 yield outcome(view, find);
             }
         };
@@ -390,37 +318,26 @@ public final class QueryService implements MetadataRoute {
             throws InterruptedException, ExecutionException, TimeoutException {
         ObjectView view = served.object(query.partition());
         if (query instanceof FindObjectOutcome find) {
-            awaitApplied(view.open(), find.offset(), wait);
+            ReadBarrier.awaitApplied(view.open(), find.offset(), wait);
             return outcome(view, find);
         }
-        awaitCaughtUp(view.open(), Topics.OBJECT_COMMANDS, wait);
+        barrier.awaitCaughtUp(view.open(), Topics.OBJECT_COMMANDS, wait);
         return switch (query) {
-            case FindObject find -> object(view, find);
+            case FindObject find -> ObjectResponses.object(view, find);
             case FindObjectAsOf find ->
                     awaitLogTimePast(find.timeMs(), view, wait)
-                            ? asOf(view, find)
+                            ? ObjectResponses.asOf(view, find)
                             : logTimeNotReached(find.timeMs());
-            case FindHistory _ -> history(view);
+            case FindHistory _ -> ObjectResponses.history(view);
             case FindStoredSize find -> new StoredSizeResponse(view.size(find.buckets()));
             case ListObjectsAsOf list ->
                     awaitLogTimePast(list.timeMs(), view, wait)
-                            ? asOf(view, list)
+                            ? ObjectResponses.asOf(view, list)
                             : logTimeNotReached(list.timeMs());
-            case ListVersions list -> {
-                DeletionId fence = view.fencedBy(list.query().bucket());
-                yield new VersionPageResponse(
-                        ListingPages.versionPage(view.versions(list.query())), fence);
-            }
-            case ListObjects list -> {
-                DeletionId fence = view.fencedBy(list.query().bucket());
-                yield new ObjectPageResponse(ListingPages.page(view.objects(list.query())), fence);
-            }
-            case FindParts find -> parts(view, find);
-            case ListUploads list -> {
-                DeletionId fence = view.fencedBy(list.query().bucket());
-                yield new UploadPageResponse(
-                        ListingPages.uploadPage(view.uploads(list.query())), fence);
-            }
+            case ListVersions list -> ObjectResponses.versions(view, list);
+            case ListObjects list -> ObjectResponses.objects(view, list);
+            case FindParts find -> ObjectResponses.parts(view, find);
+            case ListUploads list -> ObjectResponses.uploads(view, list);
             case FindObjectOutcome _ -> throw new IllegalStateException("handled above");
         };
     }
@@ -430,24 +347,6 @@ public final class QueryService implements MetadataRoute {
                 .outcome(find.offset(), find.commandId())
                 .<MetadataResponse>map(ObjectOutcomeResponse::new)
                 .orElseGet(() -> outcomeByRow(view, find));
-    }
-
-    private static MetadataResponse object(ObjectView view, FindObject find) {
-        DeletionId fence = view.fencedBy(find.bucket());
-        boolean versioned = view.rules(find.bucket()).isVersioned();
-        return switch (view.version(find.bucket(), find.key(), find.version())) {
-            case ObjectRow row ->
-                    new ObjectResponse(
-                            row,
-                            fence,
-                            null,
-                            versioned,
-                            find.version() == null
-                                    ? view.expiry(find.bucket(), find.key(), row)
-                                    : null);
-            case MarkerRow marker -> new ObjectResponse(null, fence, marker, versioned, null);
-            case null -> new ObjectResponse(null, fence, null, versioned, null);
-        };
     }
 
     /**
@@ -463,7 +362,7 @@ public final class QueryService implements MetadataRoute {
             long tickOffset =
                     logTime.appendTick(view.open().partition())
                             .get(wait.deadlineNs() - System.nanoTime(), TimeUnit.NANOSECONDS);
-            awaitApplied(view.open(), tickOffset, wait);
+            ReadBarrier.awaitApplied(view.open(), tickOffset, wait);
         }
         return view.clock().hasPassed(timeMs);
     }
@@ -472,66 +371,10 @@ public final class QueryService implements MetadataRoute {
         return new UnavailableResponse("log time has not passed " + timeMs);
     }
 
-    private static MetadataResponse asOf(ObjectView view, FindObjectAsOf find) {
-        DeletionId fence = view.fencedBy(find.bucket());
-        boolean versioned = view.rules(find.bucket()).isVersioned();
-        ObjectRow row = view.objectAsOf(find.bucket(), find.key(), find.timeMs());
-        long erasedMs = row == null ? view.erasedMs(find.bucket(), find.key()) : 0;
-        return checkHistoryWindow(
-                view,
-                find.timeMs(),
-                new ObjectResponse(
-                        row,
-                        fence,
-                        null,
-                        versioned,
-                        null,
-                        find.timeMs() < erasedMs ? erasedMs : 0,
-                        row == null
-                                ? List.of()
-                                : view.latestTags(find.bucket(), find.key(), row, find.timeMs())));
-    }
-
-    private static MetadataResponse asOf(ObjectView view, ListObjectsAsOf list) {
-        DeletionId fence = view.fencedBy(list.query().bucket());
-        var page = ListingPages.page(view.objectsAsOf(list.query(), list.timeMs()));
-        return checkHistoryWindow(view, list.timeMs(), new ObjectPageResponse(page, fence));
-    }
-
-    /**
-     * Returns the response unless the time is outside the history window. The check follows the
-     * read, so that a concurrent purge cannot go unnoticed.
-     */
-    private static MetadataResponse checkHistoryWindow(
-            ObjectView view, long timeMs, MetadataResponse response) {
-        long fromMs = view.history().fromMs();
-        return view.clock().logMs(timeMs) < fromMs ? new OutOfHistoryResponse(fromMs) : response;
-    }
-
-    private static MetadataResponse history(ObjectView view) {
-        PartitionHistory history = view.history();
-        return new HistoryResponse(history.logMs(), view.horizonMs(), history.fromMs());
-    }
-
-    private static MetadataResponse parts(ObjectView view, FindParts find) {
-        if (find.partsMax() < 0 || find.partsMax() > PARTS_MAX || find.afterPart() < 0) {
-            return new InvalidQueryResponse("partsMax " + find.partsMax() + ": expected 0..1000");
-        }
-        DeletionId fence = view.fencedBy(find.bucket());
-        return new PartsResponse(
-                view.parts(
-                        find.bucket(),
-                        find.key(),
-                        find.upload(),
-                        find.afterPart(),
-                        find.partsMax()),
-                fence);
-    }
-
     private MetadataResponse chunks(FindChunks find, WaitPolicy wait)
             throws InterruptedException, ExecutionException, TimeoutException {
         ChunkView view = served.chunk(find.partition());
-        awaitCaughtUp(view.open(), Topics.PLACEMENTS, wait);
+        barrier.awaitCaughtUp(view.open(), Topics.PLACEMENTS, wait);
         return chunks(view, find);
     }
 
@@ -548,8 +391,8 @@ public final class QueryService implements MetadataRoute {
     private MetadataResponse heldShards(FindHeldShards find, WaitPolicy wait)
             throws InterruptedException, ExecutionException, TimeoutException {
         ChunkView view = served.chunk(find.partition());
-        awaitCaughtUp(view.open(), Topics.PLACEMENTS, wait);
-        awaitCaughtUp(view.shardEvents(), Topics.SHARD_EVENTS, wait);
+        barrier.awaitCaughtUp(view.open(), Topics.PLACEMENTS, wait);
+        barrier.awaitCaughtUp(view.shardEvents(), Topics.SHARD_EVENTS, wait);
         return view.heldShards(find.node(), find.from(), find.chunksMax());
     }
 
@@ -578,7 +421,7 @@ public final class QueryService implements MetadataRoute {
         return new OutcomeUnknownResponse(
                 served.evidence().finding().isPresent()
                         ? "the event log lost records; an operator must run 'cyxcloud log"
-                              + " reconcile'"
+                                + " reconcile'"
                         : "the command at " + offset + " was applied");
     }
 
@@ -604,28 +447,5 @@ public final class QueryService implements MetadataRoute {
                                     ObjectWritten.of(row.version(), versioned ? row.name() : null);
                             case MarkerRow marker -> new ObjectAccepted(marker.name(), true);
                         });
-    }
-
-    private void awaitCaughtUp(OpenPartition<?> open, Topic<?> topic, WaitPolicy wait)
-            throws InterruptedException, ExecutionException, TimeoutException {
-        if (!wait.linearizable()) {
-            return;
-        }
-        long end =
-                endOffsets
-                        .endOffset(topic, open.partition())
-                        .get(wait.deadlineNs() - System.nanoTime(), TimeUnit.NANOSECONDS);
-        awaitApplied(open, end - 1, wait);
-    }
-
-    private static void awaitApplied(OpenPartition<?> open, long offset, WaitPolicy wait)
-            throws InterruptedException, ExecutionException, TimeoutException {
-        CompletableFuture<Void> applied = open.whenApplied(offset);
-        try {
-            applied.get(wait.deadlineNs() - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException e) {
-            open.cancelWait(applied);
-            throw e;
-        }
     }
 }

@@ -1,0 +1,126 @@
+package io.cyxcloud.placement.query;
+
+import io.cyxcloud.events.query.MetadataQuery.FindObject;
+import io.cyxcloud.events.query.MetadataQuery.FindObjectAsOf;
+import io.cyxcloud.events.query.MetadataQuery.FindParts;
+import io.cyxcloud.events.query.MetadataQuery.ListObjects;
+import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
+import io.cyxcloud.events.query.MetadataQuery.ListUploads;
+import io.cyxcloud.events.query.MetadataQuery.ListVersions;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.HistoryResponse;
+import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectPageResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectResponse;
+import io.cyxcloud.events.query.MetadataResponse.OutOfHistoryResponse;
+import io.cyxcloud.events.query.MetadataResponse.PartsResponse;
+import io.cyxcloud.events.query.MetadataResponse.UploadPageResponse;
+import io.cyxcloud.events.query.MetadataResponse.VersionPageResponse;
+import io.cyxcloud.events.state.MarkerRow;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.placement.listing.core.ListingPages;
+import io.cyxcloud.placement.object.ObjectView;
+import io.cyxcloud.placement.runtime.PartitionHistory;
+
+import java.util.List;
+
+/**
+ * Builds the responses to reads of an object partition. The caller has already waited for the fold.
+ * Methods block on the state store, and are thread-safe.
+ */
+final class ObjectResponses {
+    private static final int PARTS_MAX = 1_000;
+
+    private ObjectResponses() {}
+
+    static MetadataResponse object(ObjectView view, FindObject find) {
+        DeletionId fence = view.fencedBy(find.bucket());
+        boolean versioned = view.rules(find.bucket()).isVersioned();
+        return switch (view.version(find.bucket(), find.key(), find.version())) {
+            case ObjectRow row ->
+                    new ObjectResponse(
+                            row,
+                            fence,
+                            null,
+                            versioned,
+                            find.version() == null
+                                    ? view.expiry(find.bucket(), find.key(), row)
+                                    : null);
+            case MarkerRow marker -> new ObjectResponse(null, fence, marker, versioned, null);
+            case null -> new ObjectResponse(null, fence, null, versioned, null);
+        };
+    }
+
+    static MetadataResponse asOf(ObjectView view, FindObjectAsOf find) {
+        DeletionId fence = view.fencedBy(find.bucket());
+        boolean versioned = view.rules(find.bucket()).isVersioned();
+        ObjectRow row = view.objectAsOf(find.bucket(), find.key(), find.timeMs());
+        long erasedMs = row == null ? view.erasedMs(find.bucket(), find.key()) : 0;
+        return checkHistoryWindow(
+                view,
+                find.timeMs(),
+                new ObjectResponse(
+                        row,
+                        fence,
+                        null,
+                        versioned,
+                        null,
+                        find.timeMs() < erasedMs ? erasedMs : 0,
+                        row == null
+                                ? List.of()
+                                : view.latestTags(find.bucket(), find.key(), row, find.timeMs())));
+    }
+
+    static MetadataResponse asOf(ObjectView view, ListObjectsAsOf list) {
+        DeletionId fence = view.fencedBy(list.query().bucket());
+        var page = ListingPages.page(view.objectsAsOf(list.query(), list.timeMs()));
+        return checkHistoryWindow(view, list.timeMs(), new ObjectPageResponse(page, fence));
+    }
+
+    /**
+     * Returns the response unless the time is outside the history window. The check follows the
+     * read, so that a concurrent purge cannot go unnoticed.
+     */
+    private static MetadataResponse checkHistoryWindow(
+            ObjectView view, long timeMs, MetadataResponse response) {
+        long fromMs = view.history().fromMs();
+        return view.clock().logMs(timeMs) < fromMs ? new OutOfHistoryResponse(fromMs) : response;
+    }
+
+    static MetadataResponse history(ObjectView view) {
+        PartitionHistory history = view.history();
+        return new HistoryResponse(history.logMs(), view.horizonMs(), history.fromMs());
+    }
+
+    static MetadataResponse parts(ObjectView view, FindParts find) {
+        if (find.partsMax() < 0 || find.partsMax() > PARTS_MAX || find.afterPart() < 0) {
+            return new InvalidQueryResponse("partsMax " + find.partsMax() + ": expected 0..1000");
+        }
+        DeletionId fence = view.fencedBy(find.bucket());
+        return new PartsResponse(
+                view.parts(
+                        find.bucket(),
+                        find.key(),
+                        find.upload(),
+                        find.afterPart(),
+                        find.partsMax()),
+                fence);
+    }
+
+    static MetadataResponse versions(ObjectView view, ListVersions list) {
+        DeletionId fence = view.fencedBy(list.query().bucket());
+        return new VersionPageResponse(
+                ListingPages.versionPage(view.versions(list.query())), fence);
+    }
+
+    static MetadataResponse objects(ObjectView view, ListObjects list) {
+        DeletionId fence = view.fencedBy(list.query().bucket());
+        return new ObjectPageResponse(ListingPages.page(view.objects(list.query())), fence);
+    }
+
+    static MetadataResponse uploads(ObjectView view, ListUploads list) {
+        DeletionId fence = view.fencedBy(list.query().bucket());
+        return new UploadPageResponse(ListingPages.uploadPage(view.uploads(list.query())), fence);
+    }
+}
