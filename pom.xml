@@ -51,6 +51,9 @@
     <nullaway.version>0.14.3</nullaway.version>
     <!-- number of test JVMs per module -->
     <test.forks>1</test.forks>
+    <!-- Failsafe ignores -DskipTests by itself -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <!-- JUnit tag expression that selects the tests -->
     <test.tags>!faults</test.tags>
     <!-- The Vector API is an incubator module; Netty and RocksDB load native code. One Vert.x assertion is disabled: it fails
@@ -185,10 +188,6 @@
         </rules></configuration></execution></executions>
       </plugin>
       <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId><version>3.3.0</version>
-        <executions><execution><goals><goal>select-jdk-toolchain</goal></goals><configuration><version>[25,)</version></configuration></execution></executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
         <configuration>
           <release combine.self="override"/>
@@ -221,6 +220,16 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- If Maven runs on an older JDK, compile and test with an installed JDK 25. The plugin is not marked thread-safe, but
+           it discovers the JDKs in this parent project, before modules build in parallel; .mvn/jvm.config hides the warning. -->
+      <id>older-jdk</id>
+      <activation><jdk>(,25)</jdk></activation>
+      <build><plugins><plugin>
+        <artifactId>maven-toolchains-plugin</artifactId><version>3.3.0</version>
+        <executions><execution><goals><goal>select-jdk-toolchain</goal></goals><configuration><version>[25,)</version></configuration></execution></executions>
+      </plugin></plugins></build>
+    </profile>
     <profile>
       <!-- Runs only the tests tagged "faults": fault suites, and tests that need root or system packages (see .ci/run). -->
       <id>faults</id>
