@@ -2,7 +2,7 @@ package io.cyxcloud.e2e.linearizability;
 
 import io.cyxcloud.cli.dev.DevCluster;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.placement.service.PlacementService;
+import io.cyxcloud.placement.server.PlacementService;
 import io.cyxcloud.server.roles.RoleKind;
 
 import org.apache.kafka.clients.admin.Admin;

@@ -2,8 +2,8 @@ package io.cyxcloud.server.metrics;
 
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.placement.query.QueryListener;
-import io.cyxcloud.placement.service.PartitionProgress;
-import io.cyxcloud.placement.service.PlacementService;
+import io.cyxcloud.placement.server.PartitionProgress;
+import io.cyxcloud.placement.server.PlacementService;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;

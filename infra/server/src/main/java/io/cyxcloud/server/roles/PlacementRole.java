@@ -4,10 +4,10 @@ import com.sun.management.OperatingSystemMXBean;
 
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
-import io.cyxcloud.placement.service.GroupConfig;
-import io.cyxcloud.placement.service.PlacementConfig;
-import io.cyxcloud.placement.service.PlacementRules;
-import io.cyxcloud.placement.service.PlacementService;
+import io.cyxcloud.placement.server.GroupConfig;
+import io.cyxcloud.placement.server.PlacementConfig;
+import io.cyxcloud.placement.server.PlacementRules;
+import io.cyxcloud.placement.server.PlacementService;
 import io.cyxcloud.server.broker.RetentionBackstop;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.PlacementSection;

@@ -1,6 +1,6 @@
 package io.cyxcloud.tools.reconcile;
 
-import static io.cyxcloud.placement.service.PlacementService.APPLICATION_ID;
+import static io.cyxcloud.placement.server.PlacementService.APPLICATION_ID;
 
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.integrity.IntegrityEvent;

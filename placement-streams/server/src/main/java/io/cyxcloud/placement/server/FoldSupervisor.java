@@ -1,4 +1,4 @@
-package io.cyxcloud.placement.service;
+package io.cyxcloud.placement.server;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.integrity.IntegrityEvent.LogDiverged;

@@ -1,5 +1,5 @@
 /** Starts and supervises a metadata instance: Kafka Streams, the query server and the monitors. */
 @NullMarked
-package io.cyxcloud.placement.service;
+package io.cyxcloud.placement.server;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.cyxcloud.placement.service;
+package io.cyxcloud.placement.server;
 
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.StreamsClients;

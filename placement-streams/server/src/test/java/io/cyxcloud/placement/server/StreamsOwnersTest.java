@@ -1,4 +1,4 @@
-package io.cyxcloud.placement.service;
+package io.cyxcloud.placement.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.cyxcloud.placement.service;
+package io.cyxcloud.placement.server;
 
 import io.cyxcloud.placement.clock.ClockMonitor;
 import io.cyxcloud.placement.runtime.NotServedException;

@@ -1,4 +1,4 @@
-package io.cyxcloud.placement.service;
+package io.cyxcloud.placement.server;
 
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.streams.processor.StateRestoreListener;
