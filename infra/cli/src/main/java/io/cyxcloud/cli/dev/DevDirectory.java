@@ -132,7 +132,7 @@ public final class DevDirectory implements AutoCloseable {
         return root.resolve("state").resolve(role);
     }
 
-    /** Returns the directory of the embedded PostgreSQL server. */
+    /** Returns the directory of the local PostgreSQL server. */
     Path database() {
         return root.resolve("postgres");
     }
