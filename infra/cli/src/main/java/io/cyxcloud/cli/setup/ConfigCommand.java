@@ -10,6 +10,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /** Documents the configuration keys and validates configuration files. */
 @Command(name = "config", description = "Explain the configuration keys, or check a file.")
@@ -24,19 +27,22 @@ public final class ConfigCommand {
             System.out.print(EventJson.lines(ConfigKey.of(CyxConfig.class)));
             return 0;
         }
-        String section = "";
+        Set<String> sections = new HashSet<>();
         for (ConfigKey key : ConfigKey.of(CyxConfig.class)) {
-            int dot = key.path().indexOf('.');
-            if (!key.path().substring(0, dot).equals(section)) {
-                section = key.path().substring(0, dot);
-                System.out.println(section + ":");
+            List<String> names = List.of(key.path().split("\\.", -1));
+            int depth = names.size() - 1;
+            for (int i = 0; i < depth; i++) {
+                if (sections.add(String.join(".", names.subList(0, i + 1)))) {
+                    System.out.println("  ".repeat(i) + names.get(i) + ":");
+                }
             }
             System.out.printf(
-                    "  # %s; %s; %s%n  %s: %s%n",
+                    "%s# %s; %s; %s%n%1$s%s: %s%n",
+                    "  ".repeat(depth),
                     key.doc(),
                     key.expected(),
                     key.environmentVariable(),
-                    key.path().substring(dot + 1),
+                    names.getLast(),
                     key.defaultValue().isEmpty() && key.expected().equals("text")
                             ? "''"
                             : key.defaultValue());

@@ -37,7 +37,8 @@ class DocumentedCommandsIT {
             runner.destroyForcibly();
         }
 
-        String output = Files.readString(report);
+        // The events command bypasses System.out, and its JSON lines would hide the failures.
+        String output = Files.readString(report).replaceAll("(?m)^\\{.*\\R", "");
         assertThat(runner.exitValue()).as("%s", output).isZero();
         assertThat(output.lines().filter(line -> line.startsWith(CommandRunner.PASSED)))
                 .isNotEmpty()
