@@ -22,6 +22,7 @@
     <module>placement-streams/server</module>
     <module>placement-streams/projection</module>
     <module>repair-streams</module>
+    <module>infra/testkit/metadata</module>
     <module>s3-gateway</module>
     <module>infra/server</module>
     <module>infra/tools</module>
@@ -86,6 +87,7 @@
       <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-projection</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>repair-streams</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-metadata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>s3-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>tools</artifactId><version>${project.version}</version></dependency>

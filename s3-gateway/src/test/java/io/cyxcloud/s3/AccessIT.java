@@ -1,21 +1,17 @@
 package io.cyxcloud.s3;
 
+import static io.cyxcloud.s3.LoopbackGateway.denied;
+import static io.cyxcloud.s3.LoopbackGateway.rejected;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.keys.FileKeyProvider;
-import io.cyxcloud.s3.auth.core.Credential;
-import io.cyxcloud.s3.auth.core.Credentials;
-import io.cyxcloud.s3.config.GatewayConfig;
-import io.cyxcloud.s3.protocol.core.Owner;
+import io.cyxcloud.placement.api.Metadata;
 
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -23,79 +19,45 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.core.retry.RetryMode;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
 import software.amazon.awssdk.services.s3.model.DeletedObject;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.TaggingDirective;
 import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 
 /** Tests over HTTP how bucket policies apply to a second user and to anonymous clients. */
 class AccessIT {
     private static final String ALICE = "a".repeat(64);
     private static final String BOB = "b".repeat(64);
-    private static final Credential ROOT =
-            Credential.root("root-key", "root-secret", "root-id", "root");
-    private static final Map<String, Credential> KEYS =
-            Map.of(
-                    "root-key", ROOT,
-                    "alice-key", Credential.user("alice-key", "alice-secret", ALICE, "alice", "A"),
-                    "bob-key", Credential.user("bob-key", "bob-secret", BOB, "bob", "B"));
     private static final String BUCKET = "of-alice";
 
     @TempDir private Path directory;
-    private final MemoryMetadata metadata = new MemoryMetadata();
-    private final HttpClient anonymous = HttpClient.newHttpClient();
-    private S3Gateway gateway;
+
+    private LoopbackGateway gateway;
+    private Metadata otherGateway;
     private S3Client root;
     private S3Client alice;
     private S3Client bob;
 
     @BeforeEach
     void start() throws IOException {
-        MemoryStreams streams = new MemoryStreams();
-        gateway =
-                S3Gateway.start(
-                        GatewayConfig.of("127.0.0.1", 0, ROOT),
-                        new Credentials() {
-                            @Override
-                            public Optional<Credential> find(String accessKey) {
-                                return Optional.ofNullable(KEYS.get(accessKey));
-                            }
-
-                            @Override
-                            public Owner owner(String ownerId) {
-                                return new Owner(ownerId, ownerId);
-                            }
-                        },
-                        metadata,
-                        streams,
-                        streams,
-                        new InlineBodies(FileKeyProvider.open(directory.resolve("kek"))));
-        root = client("root");
-        alice = client("alice");
-        bob = client("bob");
+        gateway = new LoopbackGateway(directory);
+        otherGateway = gateway.placement().metadata();
+        root = gateway.client();
+        alice = gateway.addUser("alice", ALICE);
+        bob = gateway.addUser("bob", BOB);
         alice.createBucket(b -> b.bucket(BUCKET));
         put("public/k");
         put("secret/k");
@@ -104,24 +66,7 @@ class AccessIT {
 
     @AfterEach
     void stop() {
-        root.close();
-        alice.close();
-        bob.close();
-        anonymous.close();
         gateway.close();
-    }
-
-    private S3Client client(String name) {
-        return S3Client.builder()
-                .endpointOverride(URI.create("http://127.0.0.1:" + gateway.port()))
-                .region(Region.US_EAST_1)
-                .forcePathStyle(true)
-                .overrideConfiguration(o ->
-                        o.retryStrategy(RetryMode.STANDARD).retryStrategy(r -> r.maxAttempts(1)))
-                .credentialsProvider(
-                        StaticCredentialsProvider.create(
-                                AwsBasicCredentials.create(name + "-key", name + "-secret")))
-                .build();
     }
 
     private void put(String key) {
@@ -200,23 +145,9 @@ class AccessIT {
                 RequestBody.fromString("x"));
     }
 
-    private static void denied(ThrowingCallable call) {
-        rejected(403, "AccessDenied", call);
-    }
-
-    private static void rejected(int status, String code, ThrowingCallable call) {
-        assertThatThrownBy(call)
-                .isInstanceOfSatisfying(
-                        S3Exception.class,
-                        e -> {
-                            assertThat(e.statusCode()).isEqualTo(status);
-                            assertThat(e.awsErrorDetails().errorCode()).isEqualTo(code);
-                        });
-    }
-
     private HttpResponse<String> send(String method, String target, String... headers) {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + gateway.port() + target))
+                HttpRequest.newBuilder(gateway.url(target))
                         .timeout(Duration.ofSeconds(10))
                         .method(
                                 method,
@@ -227,7 +158,7 @@ class AccessIT {
             request.headers(headers);
         }
         try {
-            return anonymous.send(request.build(), BodyHandlers.ofString());
+            return LoopbackGateway.send(request.build());
         } catch (IOException e) {
             throw new IllegalStateException(e);
         } catch (InterruptedException e) {
@@ -538,12 +469,12 @@ class AccessIT {
         assertThat(status("GET", "/" + BUCKET + "/public/k")).isEqualTo(200);
     }
 
-    /** The change is made as if by another gateway, so this one is not notified. */
+    /** This gateway is not notified of the change. {@code BucketCacheTest} bounds the delay. */
     @Test
-    void seesRemotePolicyChangeWithinTwoSeconds() {
+    void seesRemotePolicyChange() {
         policy(toAll("GetObject", BUCKET + "/*"));
         assertThat(status("GET", "/" + BUCKET + "/public/k")).isEqualTo(200);
-        metadata.execute(
+        otherGateway.execute(
                 new ConfigureBucket(
                         new CommandId(UUID.randomUUID()),
                         BUCKET,
@@ -551,9 +482,7 @@ class AccessIT {
                         null,
                         9,
                         null));
-        Awaitility.await()
-                .atMost(Duration.ofMillis(2_500))
-                .until(() -> status("GET", "/" + BUCKET + "/public/k") == 403);
+        Awaitility.await().until(() -> status("GET", "/" + BUCKET + "/public/k") == 403);
     }
 
     /** A policy belongs to the bucket id, not to the bucket name. */
@@ -563,8 +492,8 @@ class AccessIT {
         alice.putBucketPolicy(
                 b -> b.bucket("moved").policy(document(toAll("ListBucket", "moved"))));
         assertThat(status("GET", "/moved")).isEqualTo(200);
-        metadata.deleteElsewhere("moved");
-        metadata.execute(
+        otherGateway.deleteBucket("moved");
+        otherGateway.execute(
                 new CreateBucket(
                         new CommandId(UUID.randomUUID()),
                         "moved",

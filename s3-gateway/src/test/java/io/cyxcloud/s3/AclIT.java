@@ -1,51 +1,30 @@
 package io.cyxcloud.s3;
 
+import static io.cyxcloud.s3.LoopbackGateway.denied;
+import static io.cyxcloud.s3.LoopbackGateway.rejected;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.keys.FileKeyProvider;
-import io.cyxcloud.s3.auth.core.Credential;
-import io.cyxcloud.s3.auth.core.Credentials;
-import io.cyxcloud.s3.config.GatewayConfig;
-import io.cyxcloud.s3.protocol.core.Owner;
-
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.ObjectOwnership;
 import software.amazon.awssdk.services.s3.model.OwnershipControlsRule;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
 /** Tests over HTTP how ACLs apply to a second user and to anonymous clients. */
 class AclIT {
     private static final String ALICE = "a".repeat(64);
     private static final String BOB = "b".repeat(64);
-    private static final Credential ROOT =
-            Credential.root("root-key", "root-secret", "root-id", "root");
-    private static final Map<String, Credential> KEYS =
-            Map.of(
-                    "alice-key", Credential.user("alice-key", "alice-secret", ALICE, "alice", "A"),
-                    "bob-key", Credential.user("bob-key", "bob-secret", BOB, "bob", "B"));
     private static final String BUCKET = "with-lists";
     private static final String PUBLIC_WRITE_POLICY =
             """
@@ -55,54 +34,22 @@ class AclIT {
                     .formatted(BUCKET);
 
     @TempDir private Path directory;
-    private final HttpClient anonymous = HttpClient.newHttpClient();
-    private S3Gateway gateway;
+
+    private LoopbackGateway gateway;
     private S3Client alice;
     private S3Client bob;
 
     @BeforeEach
     void start() throws IOException {
-        MemoryStreams streams = new MemoryStreams();
-        gateway =
-                S3Gateway.start(
-                        GatewayConfig.of("127.0.0.1", 0, ROOT),
-                        new Credentials() {
-                            @Override
-                            public Optional<Credential> find(String accessKey) {
-                                return Optional.ofNullable(KEYS.get(accessKey));
-                            }
-
-                            @Override
-                            public Owner owner(String ownerId) {
-                                return new Owner(ownerId, ownerId);
-                            }
-                        },
-                        new MemoryMetadata(),
-                        streams,
-                        streams,
-                        new InlineBodies(FileKeyProvider.open(directory.resolve("kek"))));
-        alice = client("alice");
-        bob = client("bob");
+        gateway = new LoopbackGateway(directory);
+        alice = gateway.addUser("alice", ALICE);
+        bob = gateway.addUser("bob", BOB);
         alice.createBucket(b -> b.bucket(BUCKET).objectOwnership(ObjectOwnership.OBJECT_WRITER));
     }
 
     @AfterEach
     void stop() {
-        alice.close();
-        bob.close();
-        anonymous.close();
         gateway.close();
-    }
-
-    private S3Client client(String name) {
-        return S3Client.builder()
-                .endpointOverride(URI.create("http://127.0.0.1:" + gateway.port()))
-                .region(Region.US_EAST_1)
-                .forcePathStyle(true)
-                .credentialsProvider(
-                        StaticCredentialsProvider.create(
-                                AwsBasicCredentials.create(name + "-key", name + "-secret")))
-                .build();
     }
 
     private static void put(S3Client client, String key, String acl) {
@@ -114,24 +61,10 @@ class AclIT {
                 .isEqualTo("text");
     }
 
-    private static void denied(ThrowingCallable call) {
-        rejected(403, "AccessDenied", call);
-    }
-
-    private static void rejected(int status, String code, ThrowingCallable call) {
-        assertThatThrownBy(call)
-                .isInstanceOfSatisfying(
-                        S3Exception.class,
-                        e -> {
-                            assertThat(e.statusCode()).isEqualTo(status);
-                            assertThat(e.awsErrorDetails().errorCode()).isEqualTo(code);
-                        });
-    }
-
     private int status(String method, String target, String... headers)
             throws IOException, InterruptedException {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + gateway.port() + target))
+                HttpRequest.newBuilder(gateway.url(target))
                         .method(
                                 method,
                                 method.equals("PUT")
@@ -140,7 +73,7 @@ class AclIT {
         if (headers.length > 0) {
             request.headers(headers);
         }
-        return anonymous.send(request.build(), BodyHandlers.discarding()).statusCode();
+        return LoopbackGateway.send(request.build()).statusCode();
     }
 
     @Test

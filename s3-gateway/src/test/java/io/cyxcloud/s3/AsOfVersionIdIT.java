@@ -38,7 +38,8 @@ class AsOfVersionIdIT {
     }
 
     private static void assertReads(LoopbackGateway gateway, int status) throws Exception {
-        for (String query : new String[] {"versionId=null", "asOf=1", "asOf=1&tagging"}) {
+        String asOf = "asOf=" + System.currentTimeMillis();
+        for (String query : new String[] {"versionId=null", asOf, asOf + "&tagging"}) {
             HttpRequest read = HttpRequest.newBuilder(gateway.url("/bucket/k?" + query)).build();
             assertThat(LoopbackGateway.send(read).statusCode()).as(query).isEqualTo(status);
         }

@@ -9,6 +9,7 @@ import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
 import io.cyxcloud.s3.protocol.core.Addressing;
 import io.cyxcloud.s3.protocol.core.Headers;
@@ -16,6 +17,7 @@ import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.request.RequestContext;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,7 +55,7 @@ class CustomerKeysInClearTest {
     @TempDir private Path directory;
 
     private S3Dispatcher gateway(boolean inClear) throws IOException {
-        MemoryMetadata metadata = new MemoryMetadata();
+        Metadata metadata = new InMemoryPlacement().metadata();
         BucketId bucket = new BucketId(UUID.randomUUID());
         metadata.execute(new CreateBucket(command(), "open", bucket, "o", "", 0));
         metadata.execute(

@@ -235,6 +235,7 @@ class DroppedInputIT {
         assertThat(putPresigned(Map.of("x-amz-checksum-crc32", "AAAAAQ=="))).isEqualTo(400);
         assertThat(get("k")).isEqualTo(OLD);
 
+        gateway.enableObjectLock(bucket);
         Map<String, String> likeJavaScript =
                 Map.of(
                         "x-amz-meta-colour",

@@ -3,11 +3,8 @@ package io.cyxcloud.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyFile;
-import io.cyxcloud.s3.auth.core.Credential;
-import io.cyxcloud.s3.config.GatewayConfig;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CopyObjectResponse;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
@@ -31,14 +25,12 @@ import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryptionRule;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 
 /**
  * Tests encryption request and response headers, using inline objects, which are really encrypted.
  */
 class EncryptionIT {
-    private static final Credential ROOT = Credential.root("KEY", "secret", "root", "root");
     private static final String BUCKET = "sealed";
     private static final String KEY = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
     private static final String KEY_MD5 = "tP/LI3N87DFaSk0aoqYgzg==";
@@ -47,7 +39,7 @@ class EncryptionIT {
     private static final String CONTEXT = "eyJhIjoiYiJ9";
 
     @TempDir private static Path directory;
-    private static S3Gateway gateway;
+    private static LoopbackGateway gateway;
     private static S3Client s3;
 
     @BeforeAll
@@ -56,29 +48,14 @@ class EncryptionIT {
         FileKeyProvider.open(kek);
         KeyFile.change(kek, null, keys -> keys.create("one", 0).create("off", 0));
         KeyFile.change(kek, null, keys -> keys.enable("off", false));
-        MemoryStreams streams = new MemoryStreams();
-        gateway =
-                S3Gateway.start(
-                        GatewayConfig.of("127.0.0.1", 0, ROOT),
-                        new MemoryMetadata(),
-                        streams,
-                        streams,
-                        new InlineBodies(FileKeyProvider.open(kek)));
-        s3 =
-                S3Client.builder()
-                        .endpointOverride(URI.create("http://127.0.0.1:" + gateway.port()))
-                        .region(Region.US_EAST_1)
-                        .forcePathStyle(true)
-                        .credentialsProvider(
-                                StaticCredentialsProvider.create(
-                                        AwsBasicCredentials.create("KEY", "secret")))
-                        .build();
+        gateway = new LoopbackGateway(directory);
+        s3 = gateway.client();
         s3.createBucket(b -> b.bucket(BUCKET));
     }
 
     @AfterAll
     static void stop() {
-        s3.close();
+
         gateway.close();
     }
 

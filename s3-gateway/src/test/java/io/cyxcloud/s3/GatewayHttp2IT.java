@@ -11,10 +11,12 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.testkit.PemPair;
 import io.cyxcloud.testkit.TestAuthority;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,7 +57,7 @@ class GatewayHttp2IT {
     private static final String BUCKET = "http2";
 
     @TempDir private Path directory;
-    private final MemoryMetadata metadata = new MemoryMetadata();
+    private final Metadata metadata = new InMemoryPlacement().metadata();
     private final MemoryStreams streams = new MemoryStreams();
     private final byte[] body = new byte[3_000_000];
     private S3Gateway gateway;

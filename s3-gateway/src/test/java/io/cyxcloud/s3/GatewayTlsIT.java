@@ -11,6 +11,7 @@ import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.testkit.PemPair;
 import io.cyxcloud.testkit.TestAuthority;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,7 +73,7 @@ class GatewayTlsIT {
         MemoryStreams streams = new MemoryStreams();
         return S3Gateway.start(
                 GatewayConfig.of("127.0.0.1", 0, ROOT).withTls(files),
-                new MemoryMetadata(),
+                new InMemoryPlacement().metadata(),
                 streams,
                 streams,
                 new InlineBodies(FileKeyProvider.open(directory.resolve("kek"))));

@@ -9,9 +9,11 @@ import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.s3.auth.core.AccessKeys;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.iam.IamDirectory;
 import io.cyxcloud.s3.iam.WebIdentities;
 import io.cyxcloud.s3.identity.UserCredentials;
 import io.cyxcloud.s3.request.RequestListener;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -88,6 +90,8 @@ class IamIT {
         UserCredentials credentials = new UserCredentials(ROOT, secrets);
         AccessKeys keys = new AccessKeys();
         credentials.setUsers(keys);
+        InMemoryPlacement placement = new InMemoryPlacement();
+        placement.onIdentityEvent(keys::apply);
         MemoryStreams streams = new MemoryStreams();
         issuer = new TokenIssuer();
         WebIdentities identities = new WebIdentities(Map.of(issuer.url(), List.of("storage")));
@@ -95,12 +99,12 @@ class IamIT {
                 S3Gateway.start(
                         GatewayConfig.of("127.0.0.1", 0, ROOT),
                         credentials,
-                        new MemoryMetadata(),
+                        placement.metadata(),
                         streams,
                         streams,
                         new InlineBodies(master),
                         RequestListener.none(),
-                        new MemoryDirectory(keys, secrets, identities));
+                        new IamDirectory(placement.identities(), secrets, identities));
         root = iam(ROOT.accessKey(), ROOT.secretKey());
     }
 

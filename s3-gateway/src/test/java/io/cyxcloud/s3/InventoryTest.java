@@ -13,6 +13,7 @@ import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
 import io.cyxcloud.s3.inventory.InventoryWriter;
 import io.cyxcloud.s3.inventory.core.InventorySchedule;
@@ -26,6 +27,7 @@ import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.RequestContext;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 
 import org.apache.avro.file.DataFileStream;
 import org.apache.avro.generic.GenericDatumReader;
@@ -67,7 +69,7 @@ class InventoryTest {
             """;
 
     @TempDir private Path directory;
-    private final MemoryMetadata metadata = new MemoryMetadata();
+    private final Metadata metadata = new InMemoryPlacement().metadata();
     private Backend backend;
     private S3Dispatcher gateway;
 

@@ -1,18 +1,27 @@
 package io.cyxcloud.s3;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.policy.core.IdentityPolicies;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
+
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.auth.aws.signer.AwsV4FamilyHttpSigner.AuthLocation;
 import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 import java.io.IOException;
 import java.net.URI;
@@ -22,6 +31,8 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** A gateway on a loopback port over in-memory storage, with clients for it. */
@@ -30,6 +41,9 @@ final class LoopbackGateway implements AutoCloseable {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
+    private final InMemoryPlacement placement = new InMemoryPlacement();
+    private final MemoryCredentials credentials = new MemoryCredentials(ROOT);
+    private final List<S3Client> clients = new ArrayList<>();
     private final S3Gateway gateway;
     private final URI endpoint;
     private final S3Client s3;
@@ -40,21 +54,55 @@ final class LoopbackGateway implements AutoCloseable {
         gateway =
                 S3Gateway.start(
                         GatewayConfig.of("127.0.0.1", 0, ROOT),
-                        new MemoryMetadata(),
+                        credentials,
+                        placement.metadata(),
                         streams,
                         streams,
                         inline);
         endpoint = URI.create("http://127.0.0.1:" + gateway.port());
-        var credentials =
-                StaticCredentialsProvider.create(
-                        AwsBasicCredentials.create(ROOT.accessKey(), ROOT.secretKey()));
-        s3 =
+        s3 = client(ROOT);
+    }
+
+    /**
+     * Adds a user whose access key is its name. Returns a client that is closed with the gateway.
+     */
+    S3Client addUser(String name, String ownerId) {
+        Credential user = Credential.user(name, "secret", ownerId, name, name);
+        credentials.put(user);
+        return client(user);
+    }
+
+    /** Replaces the identity policies of a user. */
+    void setPolicies(String user, IdentityPolicies policies) {
+        credentials.put(credentials.find(user).orElseThrow().with(policies));
+    }
+
+    void enableObjectLock(String bucket) {
+        s3.putBucketVersioning(
+                b -> b.bucket(bucket).versioningConfiguration(v -> v.status("Enabled")));
+        s3.putObjectLockConfiguration(
+                b -> b.bucket(bucket).objectLockConfiguration(c -> c.objectLockEnabled("Enabled")));
+    }
+
+    /** Returns the metadata service, for changes that bypass this gateway. */
+    InMemoryPlacement placement() {
+        return placement;
+    }
+
+    private S3Client client(Credential key) {
+        S3Client client =
                 S3Client.builder()
                         .endpointOverride(endpoint)
                         .region(Region.US_EAST_1)
                         .forcePathStyle(true)
-                        .credentialsProvider(credentials)
+                        .overrideConfiguration(o -> o.retryStrategy(AwsRetryStrategy.doNotRetry()))
+                        .credentialsProvider(
+                                StaticCredentialsProvider.create(
+                                        AwsBasicCredentials.create(
+                                                key.accessKey(), key.secretKey())))
                         .build();
+        clients.add(client);
+        return client;
     }
 
     /** Returns a client that signs with the root key. */
@@ -91,9 +139,23 @@ final class LoopbackGateway implements AutoCloseable {
         return HTTP.send(request, BodyHandlers.ofString());
     }
 
+    static void denied(ThrowingCallable call) {
+        rejected(403, "AccessDenied", call);
+    }
+
+    static void rejected(int status, String code, ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        S3Exception.class,
+                        e -> {
+                            assertThat(e.statusCode()).isEqualTo(status);
+                            assertThat(e.awsErrorDetails().errorCode()).isEqualTo(code);
+                        });
+    }
+
     @Override
     public void close() {
-        s3.close();
+        clients.forEach(S3Client::close);
         gateway.close();
     }
 }

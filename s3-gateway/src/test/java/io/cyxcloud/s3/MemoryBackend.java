@@ -6,7 +6,6 @@ import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.acl.core.Ownership;
 import io.cyxcloud.s3.auth.core.Credential;
-import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.body.RequestBody;
 import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.request.Backend;
@@ -21,9 +20,12 @@ import java.util.function.Supplier;
 
 /** Builds in-memory backends for dispatcher tests. */
 final class MemoryBackend {
+    static final Credential ROOT = Credential.root("k", "s", "root", "root");
+    static final Credential USER = Credential.user("u", "s", "u".repeat(64), "user", "user");
+
     private MemoryBackend() {}
 
-    static Backend of(MemoryMetadata metadata, Path masterKey, boolean customerKeysInClear)
+    static Backend of(Metadata metadata, Path masterKey, boolean customerKeysInClear)
             throws IOException {
         MemoryStreams streams = new MemoryStreams();
         return new Backend(
@@ -36,7 +38,7 @@ final class MemoryBackend {
                 System::currentTimeMillis,
                 UUID::randomUUID,
                 Ownership.BUCKET_OWNER_ENFORCED,
-                Credentials.of(Credential.root("k", "s", "root", "root")),
+                new MemoryCredentials(ROOT, USER),
                 customerKeysInClear,
                 Lifecycle.DAY_MS,
                 Set.of(),
@@ -47,9 +49,13 @@ final class MemoryBackend {
      * Returns a backend whose commands depend only on the requests. It encrypts no body into a
      * command.
      */
-    static Backend reproducible(Metadata metadata, Path masterKey, long nowMs, Supplier<UUID> ids)
+    static Backend reproducible(
+            Metadata metadata,
+            MemoryStreams streams,
+            Path masterKey,
+            long nowMs,
+            Supplier<UUID> ids)
             throws IOException {
-        MemoryStreams streams = new MemoryStreams();
         return new Backend(
                 metadata,
                 streams,
@@ -60,7 +66,7 @@ final class MemoryBackend {
                 () -> nowMs,
                 ids,
                 Ownership.BUCKET_OWNER_ENFORCED,
-                Credentials.of(Credential.root("k", "s", "root", "root")),
+                new MemoryCredentials(ROOT, USER),
                 false,
                 Lifecycle.DAY_MS,
                 Set.of("target"),

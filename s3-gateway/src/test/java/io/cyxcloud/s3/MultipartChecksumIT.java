@@ -8,6 +8,7 @@ import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.protocol.core.Hashes;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
@@ -65,7 +66,7 @@ class MultipartChecksumIT {
         gateway =
                 S3Gateway.start(
                         GatewayConfig.of("127.0.0.1", 0, ROOT),
-                        new MemoryMetadata(),
+                        new InMemoryPlacement().metadata(),
                         streams,
                         streams,
                         new InlineBodies(FileKeyProvider.open(dir.resolve("kek"))));

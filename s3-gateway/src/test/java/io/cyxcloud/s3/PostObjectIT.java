@@ -14,6 +14,7 @@ import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.testkit.Seeds;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,7 +66,7 @@ class PostObjectIT {
                 S3Gateway.start(
                         GatewayConfig.of("127.0.0.1", 0, ROOT),
                         Credentials.of(ROOT),
-                        new MemoryMetadata(),
+                        new InMemoryPlacement().metadata(),
                         streams,
                         streams,
                         new InlineBodies(FileKeyProvider.open(directory.resolve("kek"))));

@@ -6,14 +6,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cyxcloud.events.bucket.BucketCommand;
-import io.cyxcloud.events.bucket.BucketRules;
-import io.cyxcloud.events.bucket.BucketVersioning;
-import io.cyxcloud.events.object.ObjectCommand;
-import io.cyxcloud.events.query.BucketReply;
-import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.auth.core.AmzDate;
 import io.cyxcloud.s3.auth.core.CanonicalRequest;
+import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.auth.core.PayloadMode;
 import io.cyxcloud.s3.auth.core.SigningScope;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
@@ -26,6 +22,7 @@ import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.RequestContext;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +37,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -66,15 +62,34 @@ final class ProbedGateway {
     }
 
     private final Path masterKey;
+    private final MemoryStreams streams = new MemoryStreams();
     private final List<String> changes = new CopyOnWriteArrayList<>();
     private final AtomicLong ids = new AtomicLong();
-    private MemoryMetadata metadata;
+    private final InMemoryPlacement initial = new InMemoryPlacement(() -> NOW_MS);
     private S3Dispatcher dispatcher;
     private String uploadId = "";
 
     ProbedGateway(Path masterKey) {
         this.masterKey = masterKey;
-        reset();
+        serve(initial);
+        prepare(new Probe("PUT", "/empty", Map.of(), ""));
+        prepare(
+                new Probe(
+                        "PUT",
+                        "/bucket",
+                        Map.of(
+                                "x-amz-object-ownership",
+                                "ObjectWriter",
+                                "x-amz-bucket-object-lock-enabled",
+                                "true"),
+                        ""));
+        prepare(new Probe("PUT", "/bucket/source", Map.of(), ValidRequests.CONTENT));
+        prepare(valid("PutBucketPolicy"));
+        prepare(valid("PutBucketInventoryConfiguration"));
+        openUpload();
+        prepare(valid("CompleteMultipartUpload"));
+        openUpload();
+        serve(initial.copy());
     }
 
     /** Sends the request, and then restores the initial state. */
@@ -82,47 +97,39 @@ final class ProbedGateway {
         ids.set(1_000);
         Outcome outcome = send(request);
         if (!outcome.changes().isEmpty()) {
-            reset();
+            serve(initial.copy());
         }
         return outcome;
     }
 
-    private void reset() {
-        ids.set(0);
-        metadata = new MemoryMetadata();
+    private void serve(InMemoryPlacement placement) {
+        Metadata metadata = placement.metadata();
         Metadata recording =
                 (Metadata)
                         Proxy.newProxyInstance(
                                 getClass().getClassLoader(),
                                 new Class<?>[] {Metadata.class},
-                                (_, method, arguments) -> call(method, arguments));
+                                (_, method, arguments) -> call(metadata, method, arguments));
         try {
             dispatcher =
                     new S3Dispatcher(
                             new Addressing(List.of("localhost"), List.of()),
                             MemoryBackend.reproducible(
                                     recording,
+                                    streams,
                                     masterKey,
                                     NOW_MS,
                                     () -> new UUID(0, ids.incrementAndGet())));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        prepare(new Probe("PUT", "/empty", Map.of(), ""));
-        prepare(new Probe("PUT", "/bucket", Map.of("x-amz-object-ownership", "ObjectWriter"), ""));
-        prepare(new Probe("PUT", "/bucket/source", Map.of(), ValidRequests.CONTENT));
-        prepare(valid("PutBucketPolicy"));
-        prepare(valid("PutBucketInventoryConfiguration"));
-        openUpload();
-        prepare(valid("CompleteMultipartUpload"));
-        openUpload();
     }
 
     private void openUpload() {
         Probe create =
                 valid("CreateMultipartUpload")
                         .with("x-amz-checksum-algorithm", "CRC32")
-                        .with("x-amz-object-lock-mode", "GOVERNANCE")
+                        .with("x-amz-object-lock-mode", "COMPLIANCE")
                         .with("x-amz-object-lock-retain-until-date", "2998-01-01T00:00:00Z");
         uploadId = prepare(create).replaceAll("(?s).*<UploadId>(.*)</UploadId>.*", "$1");
         prepare(valid("UploadPart"));
@@ -138,33 +145,21 @@ final class ProbedGateway {
         return outcome.response();
     }
 
-    /** Records commands, and accepts those that the in-memory metadata does not model. */
-    private @Nullable Object call(Method method, Object @Nullable [] arguments) throws Throwable {
+    /** Calls the metadata and records the commands. */
+    private @Nullable Object call(Metadata metadata, Method method, Object @Nullable [] arguments)
+            throws Throwable {
         Object first = arguments == null ? "" : arguments[0];
-        if (method.getName().equals("rules")) {
-            return Optional.of(new BucketRules(1, BucketVersioning.ENABLED, true, null));
-        }
         if (method.getName().equals("execute") || method.getName().equals("deleteBucket")) {
             changes.add(
                     first instanceof BucketCommand.ConfigureBucket set && set.document() != null
                             ? set.setting() + new String(set.document().toArray(), ISO_8859_1)
                             : first.toString());
         }
-        return switch (first) {
-            case ObjectCommand.TagObject _,
-                    ObjectCommand.SetObjectRetention _,
-                    ObjectCommand.SetObjectLegalHold _ ->
-                    new ObjectReply.ObjectAccepted();
-            case BucketCommand.SetBucketVersioning _, BucketCommand.SetObjectLock _ ->
-                    new BucketReply.BucketDone(metadata.bucket("bucket").orElseThrow());
-            default -> {
-                try {
-                    yield method.invoke(metadata, arguments);
-                } catch (InvocationTargetException e) {
-                    throw e.getCause();
-                }
-            }
-        };
+        try {
+            return method.invoke(metadata, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
     }
 
     private Outcome send(Probe request) {
@@ -198,13 +193,15 @@ final class ProbedGateway {
             headers.putIfAbsent("content-md5", Base64.getEncoder().encodeToString(md5));
         }
         if (!request.body().startsWith("--b")) { // a form must not be signed
-            sign(request.method(), target, headers);
+            sign(request.method(), target, headers, NOW_MS, MemoryBackend.ROOT);
         }
         return RequestHead.of(request.method(), target, Headers.of(headers));
     }
 
-    private static void sign(String method, String target, Map<String, String> headers) {
-        String date = AmzDate.format(NOW_MS);
+    /** Adds the SigV4 headers to a sorted map of headers. */
+    static void sign(
+            String method, String target, Map<String, String> headers, long nowMs, Credential key) {
+        String date = AmzDate.format(nowMs);
         headers.put("x-amz-date", date);
         headers.put("x-amz-content-sha256", PayloadMode.UNSIGNED);
         List<String> names = new ArrayList<>(headers.keySet());
@@ -215,10 +212,12 @@ final class ProbedGateway {
                         names,
                         PayloadMode.UNSIGNED);
         String signature =
-                scope.key("s").sign(CanonicalRequest.stringToSign(canonical, date, scope));
+                scope.key(key.secretKey())
+                        .sign(CanonicalRequest.stringToSign(canonical, date, scope));
         headers.put(
                 "authorization",
-                "AWS4-HMAC-SHA256 Credential=k/%s,SignedHeaders=%s,Signature=%s"
-                        .formatted(scope.text(), String.join(";", names), signature));
+                "AWS4-HMAC-SHA256 Credential=%s/%s,SignedHeaders=%s,Signature=%s"
+                        .formatted(
+                                key.accessKey(), scope.text(), String.join(";", names), signature));
     }
 }

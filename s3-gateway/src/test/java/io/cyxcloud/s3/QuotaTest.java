@@ -10,6 +10,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.Quota;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.client.QuotaDocument;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
 import io.cyxcloud.s3.protocol.core.Addressing;
@@ -19,6 +20,7 @@ import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.request.RequestContext;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,7 +43,7 @@ class QuotaTest {
     @TempDir private Path directory;
 
     private S3Dispatcher gateway(Quota quota) throws IOException {
-        MemoryMetadata metadata = new MemoryMetadata();
+        Metadata metadata = new InMemoryPlacement().metadata();
         BucketId bucket = new BucketId(UUID.randomUUID());
         metadata.execute(new CreateBucket(command(), "open", bucket, "o", "", 0));
         Bytes policy = Bytes.copyOf(PUBLIC_WRITE_POLICY.getBytes(StandardCharsets.UTF_8));

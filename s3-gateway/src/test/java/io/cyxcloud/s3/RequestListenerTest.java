@@ -9,6 +9,7 @@ import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,7 +52,7 @@ class RequestListenerTest {
                 S3Gateway.start(
                         GatewayConfig.of("127.0.0.1", 0, ROOT),
                         Credentials.of(ROOT),
-                        new MemoryMetadata(),
+                        new InMemoryPlacement().metadata(),
                         streams,
                         streams,
                         new InlineBodies(FileKeyProvider.open(dir.resolve("kek"))),

@@ -1,47 +1,34 @@
 package io.cyxcloud.s3;
 
+import static io.cyxcloud.s3.LoopbackGateway.denied;
+import static io.cyxcloud.s3.LoopbackGateway.rejected;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.keys.FileKeyProvider;
-import io.cyxcloud.s3.auth.core.Credential;
-import io.cyxcloud.s3.auth.core.Credentials;
-import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
-import io.cyxcloud.s3.protocol.core.Owner;
 
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -51,57 +38,33 @@ import java.util.stream.Stream;
 class RequiredActionsIT {
     private static final String BUCKET = "of-alice";
     private static final String BOB = "b".repeat(64);
-    private static final Credential ROOT = Credential.root("root", "secret", "root-id", "root");
     private static final List<String> AS_OF_READS =
             List.of(
-                    "GET /k?asOf=1",
-                    "HEAD /k?asOf=1",
-                    "GET /k?asOf=1&tagging",
-                    "GET /k?asOf=1&acl",
-                    "GET /k?asOf=1&attributes",
-                    "GET ?asOf=1",
-                    "GET ?asOf=1&list-type=2");
+                    "GET /k?asOf=NOW",
+                    "HEAD /k?asOf=NOW",
+                    "GET /k?asOf=NOW&tagging",
+                    "GET /k?asOf=NOW&acl",
+                    "GET /k?asOf=NOW&attributes",
+                    "GET ?asOf=NOW",
+                    "GET ?asOf=NOW&list-type=2");
 
     @TempDir private Path directory;
-    private final Map<String, Credential> keys = new ConcurrentHashMap<>();
-    private final MemoryMetadata metadata = new MemoryMetadata();
-    private final HttpClient anonymous = HttpClient.newHttpClient();
-    private S3Gateway gateway;
+
+    private LoopbackGateway gateway;
     private S3Client alice;
     private S3Client bob;
 
     @BeforeEach
     void start() throws IOException {
-        MemoryStreams streams = new MemoryStreams();
-        gateway =
-                S3Gateway.start(
-                        GatewayConfig.of("127.0.0.1", 0, ROOT),
-                        new Credentials() {
-                            @Override
-                            public Optional<Credential> find(String accessKey) {
-                                return Optional.ofNullable(keys.get(accessKey));
-                            }
-
-                            @Override
-                            public Owner owner(String ownerId) {
-                                return new Owner(ownerId, ownerId);
-                            }
-                        },
-                        metadata,
-                        streams,
-                        streams,
-                        new InlineBodies(FileKeyProvider.open(directory.resolve("kek"))));
-        alice = user("alice", "a".repeat(64));
-        bob = user("bob", BOB);
+        gateway = new LoopbackGateway(directory);
+        alice = gateway.addUser("alice", "a".repeat(64));
+        bob = gateway.addUser("bob", BOB);
         alice.createBucket(b -> b.bucket(BUCKET).objectOwnership("ObjectWriter"));
         alice.putObject(b -> b.bucket(BUCKET).key("k").tagging("a=b"), RequestBody.fromString("x"));
     }
 
     @AfterEach
     void stop() {
-        alice.close();
-        bob.close();
-        anonymous.close();
         gateway.close();
     }
 
@@ -121,15 +84,15 @@ class RequiredActionsIT {
         policy(allow("s3:*", "cyx:GetObjectAsOf", "cyx:ListBucketAsOf"));
         assertAsOfReads(200);
         policy(allow("s3:Get*", "s3:List*", "cyx:Get*"));
-        assertThat(status("GET /k?asOf=1")).isEqualTo(200);
-        assertThat(status("GET ?asOf=1")).isEqualTo(403);
+        assertThat(status("GET /k?asOf=NOW")).isEqualTo(200);
+        assertThat(status("GET ?asOf=NOW")).isEqualTo(403);
     }
 
     @Test
     void pointInTimeLockStateNeedsTheHistoryAction() throws Exception {
         policy(allow("s3:*"));
-        assertThat(status("GET /k?asOf=1&retention")).isEqualTo(403);
-        assertThat(status("GET /k?asOf=1&legal-hold")).isEqualTo(403);
+        assertThat(status("GET /k?asOf=NOW&retention")).isEqualTo(403);
+        assertThat(status("GET /k?asOf=NOW&legal-hold")).isEqualTo(403);
     }
 
     @Test
@@ -142,7 +105,7 @@ class RequiredActionsIT {
                         "'Action':'cyx:*'",
                         "'NotAction':'s3:*'")) {
             policy(allow("s3:*", "cyx:*"), "'Effect':'Deny'," + denied);
-            assertThat(status("GET /k?asOf=1")).as(denied).isEqualTo(403);
+            assertThat(status("GET /k?asOf=NOW")).as(denied).isEqualTo(403);
             denied(() -> readAsOf(alice));
         }
     }
@@ -161,15 +124,14 @@ class RequiredActionsIT {
         denied(() -> readAsOf(bob));
         IdentityPolicies both = identity("bob", allow("s3:*", "cyx:*"));
         readAsOf(bob);
-        keys.computeIfPresent(
-                "bob",
-                (_, key) -> key.with(both.withSessionPolicy(document("", allow("s3:*")), "id")));
+        gateway.setPolicies("bob", both.withSessionPolicy(document("", allow("s3:*")), "id"));
         denied(() -> readAsOf(bob));
     }
 
     @Test
     void aTimeIsRejectedWhereItHasNoEffect() throws Exception {
-        failsWith(
+        rejected(
+                501,
                 "NotImplemented",
                 () ->
                         alice.copyObject(b ->
@@ -178,7 +140,8 @@ class RequiredActionsIT {
                                         .destinationBucket(BUCKET)
                                         .destinationKey("copy")
                                         .overrideConfiguration(RequiredActionsIT::asOf)));
-        failsWith(
+        rejected(
+                501,
                 "NotImplemented",
                 () ->
                         alice.putObjectAcl(b ->
@@ -186,14 +149,15 @@ class RequiredActionsIT {
                                         .key("k")
                                         .acl("public-read")
                                         .overrideConfiguration(RequiredActionsIT::asOf)));
-        failsWith(
+        rejected(
+                501,
                 "NotImplemented",
                 () ->
                         alice.deleteObject(b ->
                                 b.bucket(BUCKET)
                                         .key("k")
                                         .overrideConfiguration(RequiredActionsIT::asOf)));
-        assertThat(status("GET ?versions&asOf=1")).isEqualTo(501);
+        assertThat(status("GET ?versions&asOf=NOW")).isEqualTo(501);
         alice.headBucket(b -> b.bucket(BUCKET).overrideConfiguration(RequiredActionsIT::asOf));
     }
 
@@ -202,7 +166,7 @@ class RequiredActionsIT {
         policy(allow("s3:Get*", "s3:PutObject"));
         assertThat(status("PUT /n")).isEqualTo(200);
         assertThat(status("PUT /n?x-amz-acl=public-read")).isEqualTo(403);
-        assertThat(status("GET /k?x-cyx-as-of=1")).isEqualTo(403);
+        assertThat(status("GET /k?x-cyx-as-of=NOW")).isEqualTo(403);
     }
 
     @Test
@@ -284,6 +248,7 @@ class RequiredActionsIT {
 
     @Test
     void headersAboutTagsAndLocksNeedTheirReadActions() {
+        gateway.enableObjectLock(BUCKET);
         Instant until = Instant.parse("2100-01-01T00:00:00Z");
         alice.putObject(
                 b ->
@@ -331,23 +296,13 @@ class RequiredActionsIT {
     void anUnpagedBucketListFailsRatherThanTruncates() {
         for (int i = 0; i <= 200_000; i++) {
             UUID id = new UUID(0, i);
-            metadata.execute(
-                    new CreateBucket(new CommandId(id), "b" + i, new BucketId(id), BOB, "", 0));
+            var create = new CreateBucket(new CommandId(id), "b" + i, new BucketId(id), BOB, "", 0);
+            gateway.placement()
+                    .append(Topics.BUCKET_COMMANDS, 0, RecordKeys.ofText(create.name()), create)
+                    .join();
         }
-        failsWith("InvalidRequest", bob::listBuckets);
+        rejected(400, "InvalidRequest", bob::listBuckets);
         assertThat(bob.listBuckets(b -> b.maxBuckets(2)).continuationToken()).isNotNull();
-    }
-
-    private S3Client user(String name, String ownerId) {
-        keys.put(name, Credential.user(name, "secret", ownerId, name, name));
-        return S3Client.builder()
-                .endpointOverride(URI.create("http://127.0.0.1:" + gateway.port()))
-                .region(Region.US_EAST_1)
-                .forcePathStyle(true)
-                .credentialsProvider(
-                        StaticCredentialsProvider.create(
-                                AwsBasicCredentials.create(name, "secret")))
-                .build();
     }
 
     private static String allow(String... actions) {
@@ -377,12 +332,16 @@ class RequiredActionsIT {
                         .withSessionPolicy(document("", statement), "id")
                         .sessionPolicy();
         IdentityPolicies policies = new IdentityPolicies(Objects.requireNonNull(parsed), null);
-        keys.computeIfPresent(user, (_, key) -> key.with(policies));
+        gateway.setPolicies(user, policies);
         return policies;
     }
 
     private static void asOf(AwsRequestOverrideConfiguration.Builder request) {
-        request.putHeader("x-cyx-as-of", "1");
+        request.putHeader("x-cyx-as-of", now());
+    }
+
+    private static String now() {
+        return Long.toString(System.currentTimeMillis());
     }
 
     private static void readAsOf(S3Client client) {
@@ -396,16 +355,19 @@ class RequiredActionsIT {
         }
     }
 
-    /** Sends "METHOD target" without a signature; the target follows the bucket's name. */
+    /**
+     * Sends "METHOD target" without a signature; the target follows the bucket's name. NOW stands
+     * for the current time.
+     */
     private int status(String line) throws Exception {
         int blank = line.indexOf(' ');
         HttpRequest.Builder request =
-                request(line.substring(blank + 1))
+                request(line.substring(blank + 1).replace("NOW", now()))
                         .method(line.substring(0, blank), BodyPublishers.noBody());
         if (line.endsWith("attributes")) {
             request.header("x-amz-object-attributes", "ETag");
         }
-        return anonymous.send(request.build(), BodyHandlers.discarding()).statusCode();
+        return LoopbackGateway.send(request.build()).statusCode();
     }
 
     private int postWithAcl() throws Exception {
@@ -422,22 +384,10 @@ class RequiredActionsIT {
                         .header("Content-Type", "multipart/form-data; boundary=x")
                         .POST(BodyPublishers.ofString(form))
                         .build();
-        return anonymous.send(request, BodyHandlers.discarding()).statusCode();
+        return LoopbackGateway.send(request).statusCode();
     }
 
     private HttpRequest.Builder request(String target) {
-        return HttpRequest.newBuilder(
-                URI.create("http://127.0.0.1:" + gateway.port() + "/" + BUCKET + target));
-    }
-
-    private static void denied(ThrowingCallable call) {
-        failsWith("AccessDenied", call);
-    }
-
-    private static void failsWith(String code, ThrowingCallable call) {
-        assertThatThrownBy(call)
-                .isInstanceOfSatisfying(
-                        S3Exception.class,
-                        e -> assertThat(e.awsErrorDetails().errorCode()).isEqualTo(code));
+        return HttpRequest.newBuilder(gateway.url("/" + BUCKET + target));
     }
 }

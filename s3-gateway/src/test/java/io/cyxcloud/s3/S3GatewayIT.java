@@ -9,9 +9,11 @@ import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.protocol.core.Hashes;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +75,7 @@ class S3GatewayIT {
 
     @TempDir private static Path dir;
     private static final MemoryStreams STREAMS = new MemoryStreams();
+    private static final InMemoryPlacement PLACEMENT = new InMemoryPlacement();
     private static S3Gateway gateway;
     private static URI endpoint;
     private static S3Client s3;
@@ -83,7 +86,7 @@ class S3GatewayIT {
         gateway =
                 S3Gateway.start(
                         GatewayConfig.of("127.0.0.1", 0, ROOT),
-                        new MemoryMetadata(),
+                        PLACEMENT.metadata(),
                         STREAMS,
                         STREAMS,
                         inline);
@@ -145,11 +148,16 @@ class S3GatewayIT {
         }
     }
 
-    /** The in-memory metadata serves a snapshot when stale reads are allowed. */
+    @AfterEach
+    void resumeStaleReads() {
+        PLACEMENT.resumeStaleReads();
+    }
+
     @Test
     void servesStaleReadsOnlyWhenClientOptsIn() {
         put("stale/a", bytes(20_000));
         put("stale/b", bytes(1));
+        PLACEMENT.freezeStaleReads();
         assertThat(staleKeys("true")).containsExactly("stale/a", "stale/b");
         put("stale/a", bytes(30_000));
         put("stale/c", bytes(1));

@@ -25,6 +25,7 @@ import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.UriCodec;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -120,7 +121,7 @@ class S3GatewayLimitsIT {
                         Lifecycle.DAY_MS,
                         Set.of(),
                         0),
-                new MemoryMetadata(),
+                new InMemoryPlacement().metadata(),
                 GATE,
                 new MemoryStreams(),
                 new InlineBodies(FileKeyProvider.open(dir.resolve("kek"))));

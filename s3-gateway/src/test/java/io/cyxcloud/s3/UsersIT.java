@@ -19,10 +19,12 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.SecretCipher;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.auth.core.AccessKeys;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.identity.UserCredentials;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -56,7 +58,7 @@ class UsersIT {
 
     @TempDir private Path directory;
     private final AccessKeys keys = new AccessKeys();
-    private final MemoryMetadata metadata = new MemoryMetadata();
+    private final InMemoryPlacement placement = new InMemoryPlacement();
     private UserCredentials credentials;
     private S3Gateway gateway;
     private S3Client root;
@@ -73,7 +75,7 @@ class UsersIT {
                 S3Gateway.start(
                         GatewayConfig.of("127.0.0.1", 0, ROOT),
                         credentials,
-                        metadata,
+                        placement.metadata(),
                         streams,
                         streams,
                         new InlineBodies(master));
@@ -249,8 +251,9 @@ class UsersIT {
         credentials.setUsers(keys);
         alice.createBucket(b -> b.bucket("moved"));
         assertThat(alice.listObjectsV2(b -> b.bucket("moved")).contents()).isEmpty();
-        metadata.deleteElsewhere("moved");
-        metadata.execute(
+        Metadata otherGateway = placement.metadata();
+        otherGateway.deleteBucket("moved");
+        otherGateway.execute(
                 new CreateBucket(
                         COMMAND, "moved", new BucketId(UUID.randomUUID()), "bob-id", "", 4));
         bob.putObject(b -> b.bucket("moved").key("k"), RequestBody.fromString("his"));

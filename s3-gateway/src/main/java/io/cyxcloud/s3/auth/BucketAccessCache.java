@@ -4,8 +4,9 @@ import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.s3.acl.core.BucketAclDocument;
 import io.cyxcloud.s3.acl.core.Ownership;
-import io.cyxcloud.s3.cache.Remembered;
+import io.cyxcloud.s3.cache.BucketCache;
 import io.cyxcloud.s3.encryption.core.BucketProtection;
 import io.cyxcloud.s3.policy.core.BucketAccess;
 import io.cyxcloud.s3.policy.core.BucketAcls;
@@ -21,15 +22,15 @@ public final class BucketAccessCache {
 
     private final Metadata metadata;
 
-    private final Remembered<BucketAccess> cache = new Remembered<>(BUCKETS_MAX);
+    private final BucketCache<BucketAccess> cache = new BucketCache<>(BUCKETS_MAX);
 
     public BucketAccessCache(Metadata metadata) {
         this.metadata = metadata;
     }
 
-    /** Returns the bucket's access rules, at most {@link Remembered#TIME} old. */
+    /** Returns the bucket's access rules, at most {@link BucketCache#TTL} old. */
     BucketAccess of(BucketRow bucket) {
-        return cache.of(bucket, () -> read(metadata, bucket));
+        return cache.get(bucket, () -> read(metadata, bucket));
     }
 
     /** Reads possibly stale rules, for a request that accepts stale metadata. */
@@ -39,7 +40,7 @@ public final class BucketAccessCache {
 
     /** Invalidates a bucket's entry after this gateway changed its access rules. */
     public void invalidate(String bucket) {
-        cache.forget(bucket);
+        cache.invalidate(bucket);
     }
 
     private static BucketAccess read(Metadata metadata, BucketRow bucket) {

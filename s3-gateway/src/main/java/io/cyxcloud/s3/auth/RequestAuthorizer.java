@@ -23,6 +23,7 @@ import java.util.Map;
  *
  * @param nowMs the request time in Unix ms
  * @param staleOk whether the request may be served from stale metadata
+ * @param onEvaluation called each time that a permission is evaluated against policies
  */
 public record RequestAuthorizer(
         BucketAccessCache policies,
@@ -30,7 +31,8 @@ public record RequestAuthorizer(
         RequestHead head,
         Peer peer,
         long nowMs,
-        boolean staleOk) {
+        boolean staleOk,
+        Runnable onEvaluation) {
     /** Returns whether the sender has all required permissions in the bucket. */
     public boolean allows(BucketRow bucket, List<RequiredPermission> required) {
         Requester requester = requester();
@@ -59,7 +61,7 @@ public record RequestAuthorizer(
      * @param historical whether this is a past state of the object; stale reads are treated the
      *     same way
      */
-    public boolean allowsAfterLookup(
+    boolean allowsAfterLookup(
             BucketRow bucket,
             List<RequiredPermission> required,
             @Nullable Acl objectAcl,
@@ -101,6 +103,7 @@ public record RequestAuthorizer(
 
     private PolicyRequest request(
             String bucket, Requester requester, RequiredPermission permission) {
+        onEvaluation.run();
         return new PolicyRequest(
                 requester,
                 permission.action(),

@@ -13,8 +13,8 @@ import java.util.Map;
  * @param version the version id in the request, or null
  * @param usesRequestValues whether the request's headers and parameters describe this action; false
  *     for a copy source
- * @param afterLookup whether {@link io.cyxcloud.s3.request.S3Call#authorizeFound} evaluates the
- *     action again after the object lookup
+ * @param afterLookup whether {@link AuthorizedBucket#authorizeFound} evaluates the action again
+ *     after the object lookup
  * @param prefix the listing prefix, if it does not come from the request
  * @param tags the object's tags; null before the lookup
  */
@@ -56,7 +56,7 @@ public record RequiredPermission(
     }
 
     /** Returns a copy for which policies see {@code versionId} as {@code s3:VersionId}. */
-    public RequiredPermission withVersion(String versionId) {
+    RequiredPermission withVersion(String versionId) {
         return new RequiredPermission(
                 action, key, versionId, usesRequestValues, afterLookup, prefix, tags);
     }

@@ -19,7 +19,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * writer is never more than {@link #BUFFERS_MAX} buffers ahead.
  */
 public final class Pipe implements BodySink, BodySource {
-    public static final int BUFFERS_MAX = 4;
+    static final int BUFFERS_MAX = 4;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();

@@ -1,8 +1,8 @@
 package io.cyxcloud.s3.cors;
 
 import io.cyxcloud.events.bucket.BucketSetting;
-import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.s3.cache.BucketCache;
 import io.cyxcloud.s3.cors.core.CorsRules;
 import io.cyxcloud.s3.protocol.core.Addressing.Resource;
 import io.cyxcloud.s3.protocol.core.Headers;
@@ -15,7 +15,6 @@ import io.cyxcloud.s3.request.Reply;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,19 +27,13 @@ import java.util.TreeMap;
 public final class CorsHandler {
     private static final int BUCKETS_MAX = 10_000;
 
-    /** The longest that a change made through another gateway can go unnoticed. */
-    private static final Duration CACHE_TTL = Duration.ofSeconds(2);
-
     private static final String ORIGIN = "origin";
     private static final String METHOD = "access-control-request-method";
     private static final String HEADERS = "access-control-request-headers";
 
     private final Backend backend;
 
-    private record CacheEntry(Optional<CorsRules> rules, long untilNs) {}
-
-    private final Map<String, CacheEntry> cache = // guarded by itself
-            BoundedMaps.fifo(BUCKETS_MAX);
+    private final BucketCache<Optional<CorsRules>> cache = new BucketCache<>(BUCKETS_MAX);
 
     public CorsHandler(Backend backend) {
         this.backend = backend;
@@ -110,30 +103,19 @@ public final class CorsHandler {
 
     /** Invalidates a bucket's entry after this gateway changed its rules. */
     public void invalidate(String bucket) {
-        synchronized (cache) {
-            cache.remove(bucket);
-        }
+        cache.invalidate(bucket);
     }
 
     private Optional<CorsRules> rules(@Nullable String bucket) {
         if (bucket == null || !ObjectNames.isBucketName(bucket)) {
             return Optional.empty();
         }
-        long nowNs = System.nanoTime();
-        synchronized (cache) {
-            CacheEntry cached = cache.get(bucket);
-            if (cached != null && cached.untilNs - nowNs > 0) {
-                return cached.rules;
-            }
-        }
-        Optional<CorsRules> rules =
-                backend.metadata()
-                        .staleOk()
-                        .setting(bucket, BucketSetting.CORS)
-                        .map(row -> CorsRules.parse(row.document().toArray()));
-        synchronized (cache) {
-            cache.put(bucket, new CacheEntry(rules, nowNs + CACHE_TTL.toNanos()));
-        }
-        return rules;
+        return cache.get(
+                bucket,
+                () ->
+                        backend.metadata()
+                                .staleOk()
+                                .setting(bucket, BucketSetting.CORS)
+                                .map(row -> CorsRules.parse(row.document().toArray())));
     }
 }

@@ -45,8 +45,7 @@ public final class SystemObjectWriter {
     }
 
     /** Returns the target bucket, or null if it no longer exists or has a different owner. */
-    @Nullable
-    public BucketRow target(String bucket, String owner) {
+    public @Nullable BucketRow target(String bucket, String owner) {
         return backend.metadata()
                 .bucket(bucket)
                 .filter(row -> row.owner().equals(owner))

@@ -4,8 +4,10 @@ import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.s3.acl.BucketOwnership;
 import io.cyxcloud.s3.acl.GetAcl;
 import io.cyxcloud.s3.acl.PutAcl;
+import io.cyxcloud.s3.auth.AuthorizedBucket;
 import io.cyxcloud.s3.auth.BucketAccessCache;
 import io.cyxcloud.s3.auth.RequestAuthorizer;
+import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.auth.core.AccessKeyLimiter;
 import io.cyxcloud.s3.auth.core.Authentication;
 import io.cyxcloud.s3.auth.core.SigV4;
@@ -80,6 +82,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -235,7 +238,25 @@ public final class S3Dispatcher {
         boolean staleOk = StaleOk.of(head, operation);
         RequestAuthorizer access =
                 new RequestAuthorizer(
-                        policies, signature, head, peer, backend.nowMs().getAsLong(), staleOk);
+                        policies,
+                        signature,
+                        head,
+                        peer,
+                        backend.nowMs().getAsLong(),
+                        staleOk,
+                        context::countPolicyEvaluation);
+        Backend view = staleOk ? backend.staleOk() : backend;
+        List<RequiredPermission> required = RequiredPermissions.of(operation, head, resource.key());
+        String bucket = resource.bucket();
+        AuthorizedBucket target =
+                bucket == null
+                        ? null
+                        : new AuthorizedBucket(
+                                view.metadata(),
+                                access,
+                                bucket,
+                                head.headers().first(S3Call.EXPECTED_OWNER),
+                                required);
         S3Call call =
                 new S3Call(
                         request.api(),
@@ -243,13 +264,13 @@ public final class S3Dispatcher {
                         resource,
                         signature,
                         body,
-                        staleOk ? backend.staleOk() : backend,
+                        view,
                         access,
-                        RequiredPermissions.of(operation, head, resource.key()),
+                        target,
                         encryption,
                         quotas,
                         context);
-        authorize(call, operation);
+        authorize(call, operation, required);
         request.api().checkHeaders(head.headers(), bodyBytesMin(request, body));
         Reply reply = invoke(call, operation, handler);
         invalidateCaches(call, operation);
@@ -264,17 +285,21 @@ public final class S3Dispatcher {
     }
 
     /**
-     * Authorizes the request before its handler runs. The handlers' own bucket lookups would be too
-     * late.
+     * Authorizes the request before its handler runs. The handler's bucket lookups reuse the
+     * result.
      */
-    private static void authorize(S3Call call, Operation operation) {
+    private static void authorize(
+            S3Call call, Operation operation, List<RequiredPermission> required) {
         if (AUTHENTICATED_ONLY.contains(operation)) {
             var _ = call.caller();
         }
-        if (WITHOUT_BUCKET_CHECK.contains(operation)) {
-            call.requireNotDenied();
-        } else {
-            call.require(call.permissions());
+        if (!WITHOUT_BUCKET_CHECK.contains(operation)) {
+            var _ = call.bucket();
+            return;
+        }
+        String bucket = call.resource().bucket();
+        if (call.authorizer().denies(bucket == null ? "*" : bucket, required)) {
+            throw S3Error.ACCESS_DENIED.failure();
         }
     }
 

@@ -21,6 +21,7 @@ import java.util.UUID;
  * reveals anything. Not thread-safe.
  *
  * @param service the service prefix used in policies
+ * @param directory the users, groups, roles and policies
  * @param account the account that owns groups and policies, which is the root key's
  * @param values the condition key values for the caller's policies
  * @param nowMs the request time in Unix ms
@@ -87,7 +88,7 @@ record IamCall(
         if (name == null && caller.root()) {
             throw IamError.VALIDATION_ERROR.failure(
                     "The request must contain the parameter UserName, because the root key does not"
-                        + " belong to a user.");
+                            + " belong to a user.");
         }
         return user(name == null ? caller.userName() : name);
     }

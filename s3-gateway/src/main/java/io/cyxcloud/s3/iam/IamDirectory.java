@@ -7,6 +7,8 @@ import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.UserRow;
+import io.cyxcloud.ingest.keys.SecretCipher;
+import io.cyxcloud.placement.client.IdentityClient;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.s3.identity.SessionTokens;
 
@@ -16,28 +18,39 @@ import java.util.Optional;
 /**
  * Reads and changes the current users, groups, roles and policies. Calls block and are thread-safe.
  * They throw {@link io.cyxcloud.placement.api.MetadataUnavailableException} if metadata is
- * unreachable.
+ * unreachable. Does not own its dependencies.
+ *
+ * @param secrets encrypts secrets with the gateways' master key
+ * @param webIdentities verifies tokens from external identity providers
  */
-public interface IamDirectory {
-    IdentityReply execute(IdentityCommand command);
+public record IamDirectory(
+        IdentityClient identities, SecretCipher secrets, WebIdentities webIdentities) {
+    IdentityReply execute(IdentityCommand command) {
+        return identities.execute(command);
+    }
 
     /** Returns all users, sorted by name. */
-    List<UserRow> users();
+    List<UserRow> users() {
+        return identities.users();
+    }
 
     /** Returns all entities of one kind, sorted by name. The rows do not include access keys. */
-    List<EntityRow> entities(EntityKind kind);
+    List<EntityRow> entities(EntityKind kind) {
+        return identities.entities(kind);
+    }
 
     /** Returns one entity, or empty if it has no row, like a user without policies. */
-    Optional<EntityRow> entity(Entity entity);
+    Optional<EntityRow> entity(Entity entity) {
+        return identities.entity(entity);
+    }
 
     /** Encrypts a secret key for storage in the event log. */
-    EncryptedSecret encrypt(AccessKeyPair pair);
+    EncryptedSecret encrypt(AccessKeyPair pair) {
+        return secrets.encrypt(pair.accessKey(), pair.secret());
+    }
 
     /** Returns the issuer of session tokens for temporary credentials. */
-    SessionTokens sessions();
-
-    /** Returns the verifier of tokens from external identity providers. */
-    default WebIdentities webIdentities() {
-        return WebIdentities.NONE;
+    SessionTokens sessions() {
+        return new SessionTokens(secrets);
     }
 }

@@ -38,7 +38,7 @@ public final class InventoryWriter {
     }
 
     /** Returns the log time that schedules reports, in Unix ms. */
-    public long logMs() {
+    long logMs() {
         return backend.metadata().logMs();
     }
 

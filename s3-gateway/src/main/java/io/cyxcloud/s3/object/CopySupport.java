@@ -3,6 +3,7 @@ package io.cyxcloud.s3.object;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.s3.auth.AuthorizedBucket;
 import io.cyxcloud.s3.body.Upload;
 import io.cyxcloud.s3.encryption.BodyEncryption;
 import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
@@ -34,10 +35,10 @@ public final class CopySupport {
 
     /** Looks up the source object and checks the copy preconditions. */
     public static VersionParameter.Found find(S3Call call, CopySource source) {
-        BucketId bucket = call.sourceBucket(source);
-        VersionParameter.Found found = lookUp(call, bucket, source);
-        call.authorizeSource(source, found.row().version());
+        AuthorizedBucket bucket = call.sourceBucket(source);
+        VersionParameter.Found found = lookUp(call, bucket.row().bucket(), source);
         ObjectVersion version = found.row().version();
+        bucket.authorizeFound(version.acl(), version.tags());
         Preconditions.Outcome outcome =
                 Preconditions.evaluate(
                         call.headers(),

@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
  * A streaming reader of multipart/form-data (RFC 7578). It never buffers a whole part. Not
  * thread-safe.
  */
-public final class FormData {
+final class FormData {
     /** The Content-Disposition parameters of a part. */
-    public record Part(String name, @Nullable String filename) {}
+    record Part(String name, @Nullable String filename) {}
 
     private static final int BUFFER_BYTES = 64 * 1024;
     private static final int PART_HEAD_BYTES_MAX = 8 * 1024;
@@ -59,7 +59,7 @@ public final class FormData {
     }
 
     /** Returns whether the Content-Type is multipart/form-data. */
-    public static boolean isForm(@Nullable String contentType) {
+    static boolean isForm(@Nullable String contentType) {
         return contentType != null
                 && contentType.toLowerCase(Locale.ROOT).startsWith("multipart/form-data");
     }
@@ -69,7 +69,7 @@ public final class FormData {
      *
      * @throws S3Exception MalformedPOSTRequest
      */
-    public static FormData of(BodySource wire, String contentType) {
+    static FormData of(BodySource wire, String contentType) {
         Matcher matcher = BOUNDARY.matcher(contentType);
         if (!matcher.matches()) {
             throw malformed();
@@ -87,7 +87,7 @@ public final class FormData {
      * @return null at the end of the form
      * @throws S3Exception MalformedPOSTRequest, IncompleteBody
      */
-    public @Nullable Part next() throws IOException {
+    @Nullable Part next() throws IOException {
         ByteBuffer discard = ByteBuffer.allocate(BUFFER_BYTES);
         while (read(discard.clear()) >= 0) {
             // skip to the delimiter
@@ -114,7 +114,7 @@ public final class FormData {
      * @return the number of bytes read, or -1 at the end of the part
      * @throws S3Exception IncompleteBody
      */
-    public int read(ByteBuffer into) throws IOException {
+    int read(ByteBuffer into) throws IOException {
         while (partEnd == start && !delimited) {
             scanForDelimiter();
         }
@@ -132,7 +132,7 @@ public final class FormData {
      *
      * @return null if it is longer than {@code bytesMax}
      */
-    public @Nullable String text(int bytesMax) throws IOException {
+    @Nullable String text(int bytesMax) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteBuffer piece = ByteBuffer.allocate(1024);
         while (read(piece.clear()) >= 0) {

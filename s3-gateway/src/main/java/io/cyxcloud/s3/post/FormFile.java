@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  * Exposes the file part of a form as an upload body. Its length is known only at its end, and
  * anything after it in the form is ignored. Not thread-safe.
  */
-public final class FormFile implements RequestBody {
+final class FormFile implements RequestBody {
     private static final int EPILOGUE_BYTES_MAX = 64 * 1024;
 
     private final FormData form;
@@ -20,7 +20,7 @@ public final class FormFile implements RequestBody {
     private long readBytes;
     private boolean ended;
 
-    public FormFile(FormData form, SizeRange sizes, RequestBody wire) {
+    FormFile(FormData form, SizeRange sizes, RequestBody wire) {
         this.form = form;
         this.sizes = sizes;
         this.wire = wire;

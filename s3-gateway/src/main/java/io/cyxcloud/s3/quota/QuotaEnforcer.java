@@ -1,5 +1,9 @@
 package io.cyxcloud.s3.quota;
 
+import com.github.benmanes.caffeine.cache.AsyncCache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Ticker;
+
 import io.cyxcloud.events.identity.IdentityLimits;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataQuery.FindStoredSize;
@@ -9,13 +13,14 @@ import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.client.QuotaDocument;
 import io.cyxcloud.s3.auth.core.Credentials;
-import io.cyxcloud.s3.cache.Remembered;
-import io.cyxcloud.s3.cache.SingleFlightCache;
+import io.cyxcloud.s3.cache.BucketCache;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
- * Enforces bucket and owner storage quotas. Usage is reloaded after {@link Remembered#TIME}; until
+ * Enforces bucket and owner storage quotas. Usage is reloaded after {@link BucketCache#TTL}; until
  * then, writes through other gateways are not counted. Thread-safe.
  */
 public final class QuotaEnforcer {
@@ -23,11 +28,21 @@ public final class QuotaEnforcer {
 
     private final Metadata metadata;
     private final Credentials credentials;
-    private final Remembered<QuotaHeadroom> byBucket = new Remembered<>(BUCKETS_MAX);
-    private final SingleFlightCache<QuotaHeadroom> byOwner =
-            new SingleFlightCache<>(IdentityLimits.USERS_MAX, Remembered.TIME, System::nanoTime);
+    private final BucketCache<QuotaHeadroom> byBucket = new BucketCache<>(BUCKETS_MAX);
+    private final AsyncCache<String, QuotaHeadroom> byOwner;
 
     public QuotaEnforcer(Metadata metadata, Credentials credentials) {
+        this(metadata, credentials, Ticker.systemTicker());
+    }
+
+    QuotaEnforcer(Metadata metadata, Credentials credentials, Ticker ticker) {
+        this.byOwner =
+                Caffeine.newBuilder()
+                        .maximumSize(IdentityLimits.USERS_MAX)
+                        .expireAfterWrite(BucketCache.TTL)
+                        .ticker(ticker)
+                        .executor(Runnable::run)
+                        .buildAsync();
         this.metadata = metadata;
         this.credentials = credentials;
     }
@@ -38,11 +53,29 @@ public final class QuotaEnforcer {
      * @throws io.cyxcloud.s3.protocol.core.S3Exception QuotaExceeded
      */
     public void reserve(BucketRow bucket, StoredSize additional) {
-        byBucket.of(bucket, () -> loadHeadroom(bucket)).reserve(additional);
+        byBucket.get(bucket, () -> loadHeadroom(bucket)).reserve(additional);
         String owner = bucket.owner();
         Quota ownerQuota = credentials.quota(owner);
         if (ownerQuota.limitsStorage()) {
-            byOwner.of(owner, () -> loadHeadroom(owner, ownerQuota)).reserve(additional);
+            ownerHeadroom(owner, ownerQuota).reserve(additional);
+        }
+    }
+
+    /**
+     * An owner may have thousands of buckets. Concurrent callers therefore share one load and its
+     * failure, and the TTL starts when the load ends.
+     */
+    private QuotaHeadroom ownerHeadroom(String owner, Quota quota) {
+        CompletableFuture<QuotaHeadroom> own = new CompletableFuture<>();
+        CompletableFuture<QuotaHeadroom> shared = byOwner.asMap().putIfAbsent(owner, own);
+        if (shared == null) {
+            // Loading inside the cache would hold a lock that other owners share.
+            shared = own.completeAsync(() -> loadHeadroom(owner, quota), Runnable::run);
+        }
+        try {
+            return shared.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
     }
 

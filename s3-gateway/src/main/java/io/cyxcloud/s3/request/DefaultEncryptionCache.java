@@ -3,7 +3,7 @@ package io.cyxcloud.s3.request;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.placement.api.Metadata;
-import io.cyxcloud.s3.cache.Remembered;
+import io.cyxcloud.s3.cache.BucketCache;
 import io.cyxcloud.s3.encryption.core.BucketProtection;
 import io.cyxcloud.s3.encryption.core.RequestedEncryption;
 
@@ -12,15 +12,15 @@ public final class DefaultEncryptionCache {
     private static final int BUCKETS_MAX = 10_000;
 
     private final Metadata metadata;
-    private final Remembered<RequestedEncryption> cache = new Remembered<>(BUCKETS_MAX);
+    private final BucketCache<RequestedEncryption> cache = new BucketCache<>(BUCKETS_MAX);
 
     public DefaultEncryptionCache(Metadata metadata) {
         this.metadata = metadata;
     }
 
-    /** Returns the bucket's setting, at most {@link Remembered#TIME} old. */
+    /** Returns the bucket's setting, at most {@link BucketCache#TTL} old. */
     RequestedEncryption of(BucketRow bucket) {
-        return cache.of(
+        return cache.get(
                 bucket,
                 () ->
                         metadata.setting(bucket.name(), BucketSetting.ENCRYPTION)
@@ -32,6 +32,6 @@ public final class DefaultEncryptionCache {
 
     /** Invalidates a bucket's entry after this gateway changed the setting. */
     public void invalidate(String bucket) {
-        cache.forget(bucket);
+        cache.invalidate(bucket);
     }
 }

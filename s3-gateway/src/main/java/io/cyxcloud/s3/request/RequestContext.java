@@ -9,12 +9,15 @@ import io.cyxcloud.s3.protocol.core.Operation;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.concurrent.atomic.AtomicInteger;
+
 /**
  * Collects facts about a request for reporting when it ends, whether or not it succeeds. A value is
  * null if the request was rejected before the value was known. Not thread-safe.
  */
 public final class RequestContext {
     private final String requestId;
+    private final AtomicInteger policyEvaluations = new AtomicInteger();
     private @Nullable Operation operation;
     private @Nullable Resource resource;
     private @Nullable Credential sender;
@@ -43,6 +46,16 @@ public final class RequestContext {
      */
     public @Nullable Credential sender() {
         return sender;
+    }
+
+    /** Returns how often a permission was evaluated against policies. */
+    public int policyEvaluations() {
+        return policyEvaluations.get();
+    }
+
+    /** Thread-safe, because DeleteObjects authorizes its keys concurrently. */
+    public void countPolicyEvaluation() {
+        policyEvaluations.incrementAndGet();
     }
 
     /** Keeps the first operation, because POST Object is dispatched again as PutObject. */

@@ -1,6 +1,5 @@
 package io.cyxcloud.s3.request;
 
-import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.ObjectTemplate;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.query.StoredSize;
@@ -8,6 +7,7 @@ import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.s3.auth.AuthorizedBucket;
 import io.cyxcloud.s3.auth.RequestAuthorizer;
 import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.auth.core.Authentication;
@@ -22,7 +22,6 @@ import io.cyxcloud.s3.policy.core.BucketAcls;
 import io.cyxcloud.s3.protocol.core.Addressing.Resource;
 import io.cyxcloud.s3.protocol.core.CopySource;
 import io.cyxcloud.s3.protocol.core.Headers;
-import io.cyxcloud.s3.protocol.core.ObjectNames;
 import io.cyxcloud.s3.protocol.core.Owner;
 import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.RequestHead;
@@ -33,6 +32,7 @@ import io.cyxcloud.s3.quota.QuotaEnforcer;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  * time.
  *
  * @param api the request members that the operation accepts
- * @param permissions the permissions that the request requires on its target bucket
+ * @param target the bucket that the request addresses; null if it addresses none
  * @param encryption the buckets' default encryption settings
  * @param quotas the storage quota enforcer
  * @param context collects facts for reporting when the request ends
@@ -57,11 +57,11 @@ public record S3Call(
         RequestBody body,
         Backend backend,
         RequestAuthorizer authorizer,
-        List<RequiredPermission> permissions,
+        @Nullable AuthorizedBucket target,
         DefaultEncryptionCache encryption,
         QuotaEnforcer quotas,
         RequestContext context) {
-    private static final String EXPECTED_OWNER = "x-amz-expected-bucket-owner";
+    public static final String EXPECTED_OWNER = "x-amz-expected-bucket-owner";
     private static final String EXPECTED_SOURCE_OWNER = "x-amz-source-expected-bucket-owner";
 
     public Headers headers() {
@@ -83,7 +83,7 @@ public record S3Call(
     /**
      * Returns the credential that signed the request.
      *
-     * @throws io.cyxcloud.s3.protocol.core.S3Exception AccessDenied if the request is anonymous
+     * @throws S3Exception AccessDenied if the request is anonymous
      */
     public Credential caller() {
         return switch (signature) {
@@ -118,61 +118,44 @@ public record S3Call(
      * themselves.
      */
     public BucketId bucket() {
-        return resolved(bucketName(), EXPECTED_OWNER, permissions).bucket();
+        return requireTarget().row().bucket();
     }
 
-    /** Returns the id of a copy's source bucket, if the sender may read the source object. */
-    public BucketId sourceBucket(CopySource source) {
-        return resolved(source.bucket(), EXPECTED_SOURCE_OWNER, List.of(readPermission(source)))
-                .bucket();
+    /** Returns a copy's source bucket, for a sender who may read the source object. */
+    public AuthorizedBucket sourceBucket(CopySource source) {
+        RequiredPermission read = onSource(source, Action.GET_OBJECT, Action.GET_OBJECT_VERSION);
+        return authorized(
+                source.bucket(), EXPECTED_SOURCE_OWNER, List.of(read.deferredUntilLookup()));
     }
 
-    private static RequiredPermission readPermission(CopySource source) {
+    private static RequiredPermission onSource(
+            CopySource source, Action onCurrent, Action onVersion) {
         VersionName version = source.version();
-        return RequiredPermission.onObject(
-                        version == null ? Action.GET_OBJECT : Action.GET_OBJECT_VERSION,
-                        source.key(),
-                        version == null ? null : version.text())
-                .deferredUntilLookup();
-    }
-
-    /** Authorizes reading a copy source against its ACL and tags. */
-    public void authorizeSource(CopySource source, ObjectVersion found) {
-        List<RequiredPermission> read = List.of(readPermission(source));
-        BucketRow row = resolved(source.bucket(), EXPECTED_SOURCE_OWNER, read);
-        if (!authorizer.allowsAfterLookup(row, read, found.acl(), found.tags(), false)) {
-            throw S3Error.ACCESS_DENIED.failure();
-        }
+        return version == null
+                ? RequiredPermission.onObject(onCurrent, source.key(), null)
+                : RequiredPermission.onObject(onVersion, source.key(), version.text());
     }
 
     /**
      * Authorizes the request against the ACL and tags of the object that was looked up.
      *
-     * @throws io.cyxcloud.s3.protocol.core.S3Exception AccessDenied
+     * @throws S3Exception AccessDenied
      */
     public void authorizeFound(ObjectVersion found) {
-        authorizeFound(found.acl(), found.tags());
+        requireTarget().authorizeFound(found.acl(), found.tags());
     }
 
     /**
-     * Authorizes an as-of read with the object's past and latest tags, each with and without its
-     * version id, so that a time cannot bypass a Deny on tags or on {@code s3:VersionId}.
+     * Authorizes an as-of read against the object's past ACL, and its past and latest tags.
      *
-     * @throws io.cyxcloud.s3.protocol.core.S3Exception AccessDenied
+     * @throws S3Exception AccessDenied
      */
     public void authorizeFoundAsOf(VersionParameter.Found found) {
-        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, permissions);
-        String versionId = found.row().name().text();
-        List<RequiredPermission> both =
-                permissions.stream()
-                        .flatMap(permission ->
-                                Stream.of(permission, permission.withVersion(versionId)))
-                        .toList();
-        Acl acl = found.row().version().acl();
-        if (!tagSets(found)
-                .allMatch(tags -> authorizer.allowsAfterLookup(row, both, acl, tags, true))) {
-            throw S3Error.ACCESS_DENIED.failure();
-        }
+        requireTarget()
+                .authorizeFoundAsOf(
+                        found.row().version().acl(),
+                        tagSets(found).toList(),
+                        found.row().name().text());
     }
 
     private static Stream<Map<String, String>> tagSets(VersionParameter.Found found) {
@@ -181,7 +164,7 @@ public record S3Call(
 
     /** Returns whether the sender may also perform {@code action} on the object that was found. */
     public boolean allows(Action action, VersionParameter.Found found) {
-        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, permissions);
+        BucketRow row = requireTarget().row();
         RequiredPermission permission =
                 RequiredPermission.onObject(action, key(), query().first("versionId"));
         return authorizer.allows(row, tagSets(found).map(permission::withTags).toList());
@@ -189,24 +172,17 @@ public record S3Call(
 
     /** Like {@link #authorizeFound(ObjectVersion)}, for an upload. */
     public void authorizeFound(ObjectTemplate upload) {
-        authorizeFound(upload.acl(), Map.of());
-    }
-
-    private void authorizeFound(@Nullable Acl acl, Map<String, String> tags) {
-        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, permissions);
-        if (!authorizer.allowsAfterLookup(row, permissions, acl, tags, false)) {
-            throw S3Error.ACCESS_DENIED.failure();
-        }
+        requireTarget().authorizeFound(upload.acl(), Map.of());
     }
 
     /** Returns the bucket's default encryption for new objects. */
     public RequestedEncryption defaultEncryption() {
-        return encryption.of(resolved(bucketName(), EXPECTED_OWNER, permissions));
+        return encryption.of(requireTarget().row());
     }
 
     /** Binds a storage class to the bucket's region. */
     public StorageClass inRegion(StorageClass rules) {
-        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, permissions);
+        BucketRow row = requireTarget().row();
         return backend.regions().bind(rules, row.location());
     }
 
@@ -214,17 +190,15 @@ public record S3Call(
      * Counts a write against the quotas of the bucket and its owner.
      *
      * @param objectCount the number of new versions
-     * @throws io.cyxcloud.s3.protocol.core.S3Exception QuotaExceeded
+     * @throws S3Exception QuotaExceeded
      */
     public void reserveQuota(int objectCount, long sizeBytes) {
-        quotas.reserve(
-                resolved(bucketName(), EXPECTED_OWNER, permissions),
-                new StoredSize(objectCount, sizeBytes));
+        quotas.reserve(requireTarget().row(), new StoredSize(objectCount, sizeBytes));
     }
 
     /** Returns the bucket's ACL settings. */
     public BucketAcls acls() {
-        return authorizer.acls(resolved(bucketName(), EXPECTED_OWNER, permissions));
+        return authorizer.acls(requireTarget().row());
     }
 
     /**
@@ -243,38 +217,21 @@ public record S3Call(
 
     /** Requires permission to read the source's tags and to set them on the copy. */
     public void authorizeTagCopy(CopySource source, Map<String, String> tags) {
-        VersionName version = source.version();
         RequiredPermission read =
-                RequiredPermission.onObject(
-                        version == null
-                                ? Action.GET_OBJECT_TAGGING
-                                : Action.GET_OBJECT_VERSION_TAGGING,
-                        source.key(),
-                        version == null ? null : version.text());
-        var _ = resolved(source.bucket(), EXPECTED_SOURCE_OWNER, List.of(read.withTags(tags)));
+                onSource(source, Action.GET_OBJECT_TAGGING, Action.GET_OBJECT_VERSION_TAGGING);
+        var _ =
+                authorized(source.bucket(), EXPECTED_SOURCE_OWNER, List.of(read.withTags(tags)))
+                        .row();
         require(List.of(RequiredPermission.onObject(Action.PUT_OBJECT_TAGGING, key(), null)));
     }
 
     /**
-     * Requires the given permissions on the request's bucket.
+     * Requires further permissions on the request's bucket. Thread-safe.
      *
-     * @throws io.cyxcloud.s3.protocol.core.S3Exception AccessDenied, NoSuchBucket
+     * @throws S3Exception AccessDenied, NoSuchBucket
      */
     public void require(List<RequiredPermission> additional) {
-        var _ = resolved(bucketName(), EXPECTED_OWNER, additional);
-    }
-
-    /**
-     * Requires that the sender's identity policies do not deny the request. Used when no bucket
-     * policy applies.
-     *
-     * @throws io.cyxcloud.s3.protocol.core.S3Exception AccessDenied
-     */
-    public void requireNotDenied() {
-        String bucket = resource.bucket();
-        if (authorizer.denies(bucket == null ? "*" : bucket, permissions)) {
-            throw S3Error.ACCESS_DENIED.failure();
-        }
+        var _ = authorized(bucketName(), EXPECTED_OWNER, additional).row();
     }
 
     /**
@@ -292,52 +249,20 @@ public record S3Call(
 
     /** Returns the bucket's current row, bypassing the cache. */
     public BucketRow bucketRow() {
-        String name = bucketName();
-        ObjectNames.checkBucket(name);
-        return allowed(
-                name, backend.metadata().bucket(name).orElse(null), EXPECTED_OWNER, permissions);
+        return requireTarget().currentRow();
     }
 
-    /**
-     * Returns the cached bucket row. If that row denies access, reads the current one, because
-     * another owner may have re-created the bucket.
-     */
-    private BucketRow resolved(
-            String name, String expectedOwner, List<RequiredPermission> required) {
-        ObjectNames.checkBucket(name);
-        BucketRow row = backend.metadata().resolve(name).orElse(null);
-        return row != null && isAllowed(row, expectedOwner, required)
-                ? row
-                : allowed(
-                        name,
-                        backend.metadata().bucket(name).orElse(null),
-                        expectedOwner,
-                        required);
-    }
-
-    private BucketRow allowed(
-            String name,
-            @Nullable BucketRow row,
-            String expectedOwner,
-            List<RequiredPermission> required) {
-        if (row == null) {
-            throw S3Error.NO_SUCH_BUCKET.failure().with("BucketName", name);
+    private AuthorizedBucket requireTarget() {
+        if (target == null) {
+            throw S3Error.METHOD_NOT_ALLOWED.failure();
         }
-        if (!isAllowed(row, expectedOwner, required)) {
-            throw required.stream().anyMatch(permission -> permission.action().readsHistory())
-                    ? S3Error.ACCESS_DENIED.failure(
-                            "Access Denied. An as-of read needs the S3 actions for current objects"
-                                + " and for versions, and cyx:GetObjectAsOf or cyx:ListBucketAsOf.")
-                    : S3Error.ACCESS_DENIED.failure();
-        }
-        return row;
+        return target;
     }
 
-    private boolean isAllowed(
-            BucketRow row, String expectedOwner, List<RequiredPermission> required) {
-        String expected = headers().first(expectedOwner);
-        return (expected == null || expected.equals(row.owner()))
-                && authorizer.allows(row, required);
+    private AuthorizedBucket authorized(
+            String name, String ownerHeader, List<RequiredPermission> required) {
+        return new AuthorizedBucket(
+                backend.metadata(), authorizer, name, headers().first(ownerHeader), required);
     }
 
     /** Returns the body as an upload. The caller must verify it with {@link Upload#finish}. */
@@ -346,7 +271,7 @@ public record S3Call(
     }
 
     /** Reads and verifies a small body. */
-    public byte[] document(int bytesMax) throws java.io.IOException {
+    public byte[] document(int bytesMax) throws IOException {
         return read(upload(), bytesMax);
     }
 
@@ -354,12 +279,12 @@ public record S3Call(
      * Like {@link #document}, for a request whose checksum header describes the object rather than
      * the body.
      */
-    public byte[] documentIgnoringChecksum(int bytesMax) throws java.io.IOException {
+    public byte[] documentIgnoringChecksum(int bytesMax) throws IOException {
         return read(Upload.withoutChecksum(body, headers(), signature), bytesMax);
     }
 
     /** Reads a small body, and checks its digests and its XML elements. */
-    public byte[] read(Upload upload, int bytesMax) throws java.io.IOException {
+    public byte[] read(Upload upload, int bytesMax) throws IOException {
         byte[] document = upload.readAll(bytesMax);
         upload.finish();
         api.checkDocument(document);

@@ -5,7 +5,7 @@ import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.s3.auth.core.Authentication;
 import io.cyxcloud.s3.auth.core.PayloadMode;
 import io.cyxcloud.s3.body.RequestBody;
-import io.cyxcloud.s3.cache.Remembered;
+import io.cyxcloud.s3.cache.BucketCache;
 import io.cyxcloud.s3.protocol.core.Addressing.Resource;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.ObjectHeaders;
@@ -59,7 +59,7 @@ public final class WebsiteHandler {
 
     private final Backend backend;
     private final InternalDispatch objects;
-    private final Remembered<Optional<Website>> cache = new Remembered<>(BUCKETS_MAX);
+    private final BucketCache<Optional<Website>> cache = new BucketCache<>(BUCKETS_MAX);
 
     public WebsiteHandler(Backend backend, InternalDispatch objects) {
         this.backend = backend;
@@ -68,7 +68,7 @@ public final class WebsiteHandler {
 
     /** Invalidates a bucket's entry after this gateway changed its website configuration. */
     public void invalidate(String bucket) {
-        cache.forget(bucket);
+        cache.invalidate(bucket);
     }
 
     /**
@@ -158,7 +158,7 @@ public final class WebsiteHandler {
                 backend.metadata()
                         .resolve(bucket)
                         .orElseThrow(() -> S3Error.NO_SUCH_BUCKET.failure());
-        return cache.of(
+        return cache.get(
                         row,
                         () ->
                                 backend.metadata()

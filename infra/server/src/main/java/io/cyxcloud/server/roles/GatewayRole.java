@@ -16,7 +16,7 @@ import io.cyxcloud.s3.S3Gateway;
 import io.cyxcloud.s3.acl.core.Ownership;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
-import io.cyxcloud.s3.iam.ClusterIamDirectory;
+import io.cyxcloud.s3.iam.IamDirectory;
 import io.cyxcloud.s3.iam.WebIdentities;
 import io.cyxcloud.s3.identity.IdentityFollower;
 import io.cyxcloud.s3.identity.UserCredentials;
@@ -156,7 +156,7 @@ final class GatewayRole {
                                 path.reader(),
                                 path.inlineBodies(),
                                 listener,
-                                new ClusterIamDirectory(
+                                new IamDirectory(
                                         identities, secrets, webIdentities(config.gateway()))));
         GatewayMeters.watch(parts.add(context.meters()), listening);
         GatewayMeters.watch(parts.add(context.meters()), path);
@@ -289,7 +289,7 @@ final class GatewayRole {
         if (config.tlsCertificate().isEmpty() || config.tlsKey().isEmpty()) {
             throw new OperatorException(
                     "set both gateway.tlsCertificate and gateway.tlsKey for TLS, or neither for"
-                        + " plain HTTP");
+                            + " plain HTTP");
         }
         return new GatewayConfig.Tls(Path.of(config.tlsCertificate()), Path.of(config.tlsKey()));
     }

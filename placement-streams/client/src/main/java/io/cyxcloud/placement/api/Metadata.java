@@ -46,7 +46,7 @@ import java.util.stream.Stream;
  * <p>Object calls take a bucket id returned by {@link #bucket} or {@link #resolve} of the same
  * instance. If that bucket has since been deleted, they continue in the bucket that now has its
  * name. If there is none, reads throw {@link NoSuchBucketException} and commands are rejected with
- * {@code NO_SUCH_BUCKET}. They never return {@code BUCKET_SEALED}.
+ * {@code NO_SUCH_BUCKET}. They never return {@code BUCKET_FENCED}.
  */
 public interface Metadata extends AutoCloseable {
     /** Returns the bucket with this name, if it exists. */
@@ -112,9 +112,7 @@ public interface Metadata extends AutoCloseable {
      * Returns the estimated log time, on which leases are based, in Unix ms. This is the local
      * clock unless a rejection showed that the log is ahead.
      */
-    default long logMs() {
-        return System.currentTimeMillis();
-    }
+    long logMs();
 
     /** Returns the current version of an object, if there is one. */
     default Optional<ObjectRow> object(BucketId bucket, String key) {
@@ -137,19 +135,13 @@ public interface Metadata extends AutoCloseable {
      * Returns the timestamp of the command at a position in {@code cyx.object-commands}, in Unix
      * ms, or empty if there is none.
      */
-    default OptionalLong timeMs(LogPosition position) {
-        return OptionalLong.empty();
-    }
+    OptionalLong timeMs(LogPosition position);
 
     /** Returns the total stored size of the given buckets. */
-    default StoredSize size(List<BucketId> buckets) {
-        throw new UnsupportedOperationException("this implementation does not track sizes");
-    }
+    StoredSize size(List<BucketId> buckets);
 
     /** Returns the history that all partitions retain. */
-    default RetainedHistory history() {
-        throw new UnsupportedOperationException("this implementation does not retain history");
-    }
+    RetainedHistory history();
 
     /** Returns a page of the bucket's versions, merged from all partitions. */
     VersionPage versions(VersionsQuery query);
@@ -189,10 +181,7 @@ public interface Metadata extends AutoCloseable {
      * Returns the number of chunk partitions. Callers of {@link #shardsOnNode} must query each of
      * them.
      */
-    default int chunkPartitions() {
-        throw new UnsupportedOperationException(
-                "this implementation does not track shards by node");
-    }
+    int chunkPartitions();
 
     /**
      * Returns a page of the shards that one chunk partition records for a node, ordered by stream
@@ -203,28 +192,21 @@ public interface Metadata extends AutoCloseable {
      * @param from the first chunk to scan; null to start at the beginning
      * @param chunksMax the number of chunks to scan, 1 to 1000
      */
-    default HeldShardsResponse shardsOnNode(
-            int partition, NodeId node, @Nullable ChunkId from, int chunksMax) {
-        throw new UnsupportedOperationException(
-                "this implementation does not track shards by node");
-    }
+    HeldShardsResponse shardsOnNode(
+            int partition, NodeId node, @Nullable ChunkId from, int chunksMax);
 
     /**
      * Returns a view pinned to one bucket. Its calls fail if that bucket is deleted, even if the
      * name is reused. The view needs no closing.
      */
-    default Metadata pinnedTo(BucketRow bucket) {
-        throw new UnsupportedOperationException("this implementation cannot be pinned to a bucket");
-    }
+    Metadata pinnedTo(BucketRow bucket);
 
     /**
      * Returns a read-only view whose results may be stale. Owners respond from their current state
      * without fetching the end offset, so reads work while the event log is unreachable. The view
      * needs no closing.
      */
-    default Metadata staleOk() {
-        return this;
-    }
+    Metadata staleOk();
 
     @Override
     void close();

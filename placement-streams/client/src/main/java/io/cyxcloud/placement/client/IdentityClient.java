@@ -35,7 +35,13 @@ public final class IdentityClient implements AutoCloseable {
     private final CommandExecutor commands;
     private final Duration deadline;
 
-    IdentityClient(MetadataRoute route, CommandLog log, Duration deadline) {
+    /**
+     * Creates a client.
+     *
+     * @param route closed with the client, unlike the log
+     * @param deadline the timeout of each call
+     */
+    public IdentityClient(MetadataRoute route, CommandLog log, Duration deadline) {
         this.client = new RetryingQueryClient(route);
         this.commands = new CommandExecutor(log, client);
         this.deadline = deadline;

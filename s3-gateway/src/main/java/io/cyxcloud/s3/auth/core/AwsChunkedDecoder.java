@@ -27,9 +27,9 @@ import java.util.TreeMap;
  */
 public final class AwsChunkedDecoder {
     /** Maximum line length. A size line with its signature is about 100 bytes. */
-    public static final int LINE_BYTES_MAX = 1024;
+    static final int LINE_BYTES_MAX = 1024;
 
-    public static final int TRAILERS_MAX = 8;
+    static final int TRAILERS_MAX = 8;
 
     private static final String SIGNATURE = "chunk-signature=";
     private static final String TRAILER_SIGNATURE = "x-amz-trailer-signature";

@@ -103,7 +103,7 @@ public record BodyChecks(
     }
 
     /** Returns Content-MD5 in hex, or null if it is absent. */
-    public static @Nullable String contentMd5(Headers headers) {
+    static @Nullable String contentMd5(Headers headers) {
         String base64 = headers.first("content-md5");
         if (base64 == null) {
             return null;

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * Limits the requests per second of each access key, with a burst of one second's worth. It uses
  * the generic cell rate algorithm, which stores one theoretical arrival time per key. Thread-safe.
  */
-public final class RequestRateLimiter {
+final class RequestRateLimiter {
     /** Beyond this many keys, the least recently used are evicted and start afresh. */
     private static final int KEYS_MAX = 10_000;
 
@@ -25,7 +25,7 @@ public final class RequestRateLimiter {
      *
      * @param perSecondMax limit per key; 0 for no limit
      */
-    public RequestRateLimiter(int perSecondMax) {
+    RequestRateLimiter(int perSecondMax) {
         this.intervalNs = perSecondMax == 0 ? 0 : SECOND_NS / perSecondMax;
     }
 
@@ -35,7 +35,7 @@ public final class RequestRateLimiter {
      * @param nowNs from {@link System#nanoTime}
      * @throws io.cyxcloud.s3.protocol.core.S3Exception SlowDown
      */
-    public void admit(String accessKey, long nowNs) {
+    void admit(String accessKey, long nowNs) {
         if (intervalNs == 0) {
             return;
         }

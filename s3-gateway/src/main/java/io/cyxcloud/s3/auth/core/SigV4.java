@@ -1,6 +1,6 @@
 package io.cyxcloud.s3.auth.core;
 
-import io.cyxcloud.s3.protocol.core.CustomerKey;
+import io.cyxcloud.s3.encryption.core.CustomerKey;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.HttpDate;
@@ -24,10 +24,10 @@ public record SigV4(Regions regions) {
     public static final String ALGORITHM = "AWS4-HMAC-SHA256";
 
     /** Maximum clock skew of a client, in either direction. */
-    public static final long SKEW_MS_MAX = 15 * 60 * 1000L;
+    static final long SKEW_MS_MAX = 15 * 60 * 1000L;
 
     /** A presigned URL is valid for at most a week. */
-    public static final long EXPIRES_SECONDS_MAX = 7 * 24 * 3600L;
+    static final long EXPIRES_SECONDS_MAX = 7 * 24 * 3600L;
 
     private static final String SERVICE = "s3";
 

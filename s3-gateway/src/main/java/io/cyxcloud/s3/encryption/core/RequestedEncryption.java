@@ -3,7 +3,6 @@ package io.cyxcloud.s3.encryption.core;
 import com.fasterxml.jackson.databind.JsonNode;
 
 import io.cyxcloud.events.json.Json;
-import io.cyxcloud.s3.protocol.core.CustomerKey;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;

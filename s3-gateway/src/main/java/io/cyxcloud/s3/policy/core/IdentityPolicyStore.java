@@ -1,5 +1,8 @@
 package io.cyxcloud.s3.policy.core;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityEvent;
@@ -11,8 +14,6 @@ import io.cyxcloud.s3.protocol.core.S3Exception;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,8 +35,12 @@ public final class IdentityPolicyStore {
                     "{\"Statement\":{\"Effect\":\"Deny\",\"Action\":\"*\",\"Resource\":\"*\"}}");
 
     private final Map<Entity, EntityRow> rows = new ConcurrentHashMap<>();
-    private final Map<String, List<Statement>> cache = new LinkedHashMap<>(16, 0.75f, true);
-    private int cachedChars; // both fields are guarded by the cache's monitor
+    private final LoadingCache<String, List<Statement>> parsed =
+            Caffeine.newBuilder()
+                    .maximumWeight(CACHE_CHARS_MAX)
+                    .weigher((String document, List<Statement> _) -> document.length())
+                    .executor(Runnable::run)
+                    .build(IdentityPolicyStore::parseOrDenyAll);
 
     public void apply(IdentityEvent.ForEntity event) {
         switch (event) {
@@ -74,7 +79,7 @@ public final class IdentityPolicyStore {
         }
         return new IdentityPolicies(
                 documents.stream()
-                        .flatMap(text -> parseCached(variables.apply(text)).stream())
+                        .flatMap(text -> parsed.get(variables.apply(text)).stream())
                         .toList(),
                 null);
     }
@@ -90,27 +95,6 @@ public final class IdentityPolicyStore {
                 documents.add(policy.document());
             }
         }
-    }
-
-    private List<Statement> parseCached(String document) {
-        synchronized (cache) {
-            List<Statement> cached = cache.get(document);
-            if (cached != null) {
-                return cached;
-            }
-        }
-        List<Statement> parsed = parseOrDenyAll(document);
-        synchronized (cache) {
-            if (cache.put(document, parsed) == null) {
-                cachedChars += document.length();
-            }
-            Iterator<String> eldest = cache.keySet().iterator();
-            while (cachedChars > CACHE_CHARS_MAX) {
-                cachedChars -= eldest.next().length();
-                eldest.remove();
-            }
-        }
-        return parsed;
     }
 
     private static List<Statement> parseOrDenyAll(String document) {

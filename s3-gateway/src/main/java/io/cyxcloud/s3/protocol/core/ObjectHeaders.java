@@ -21,10 +21,10 @@ import java.util.stream.Collectors;
  */
 public record ObjectHeaders(Map<String, String> system, Map<String, String> user) {
     /** Limit on the names and values of user metadata, in UTF-8 bytes. */
-    public static final int USER_METADATA_BYTES_MAX = 2048;
+    static final int USER_METADATA_BYTES_MAX = 2048;
 
     /** Limit on the system headers, which S3 returns unchanged. */
-    public static final int SYSTEM_BYTES_MAX = 6144;
+    static final int SYSTEM_BYTES_MAX = 6144;
 
     /** The location to which website requests for the object are redirected. */
     public static final String REDIRECT = "x-amz-website-redirect-location";

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  */
 public record Query(List<Parameter> parameters) {
     /** Requests with more parameters are rejected. */
-    public static final int PARAMETERS_MAX = 256;
+    static final int PARAMETERS_MAX = 256;
 
     /** One parameter; without "=" the value is empty. */
     public record Parameter(String name, String value) {}

@@ -54,7 +54,7 @@ public final class UriCodec {
     }
 
     /** Decodes a query component, in which a plus is a space. */
-    public static String decodeQuery(String text) {
+    static String decodeQuery(String text) {
         return decode(text, true);
     }
 

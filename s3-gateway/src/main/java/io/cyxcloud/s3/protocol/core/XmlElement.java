@@ -17,8 +17,8 @@ import javax.xml.stream.XMLStreamReader;
  * @param text the element's direct text content, concatenated
  */
 public record XmlElement(String name, String text, List<XmlElement> children) {
-    public static final int DEPTH_MAX = 8;
-    public static final int ELEMENTS_MAX = 100_000;
+    static final int DEPTH_MAX = 8;
+    static final int ELEMENTS_MAX = 100_000;
 
     public XmlElement {
         children = List.copyOf(children);

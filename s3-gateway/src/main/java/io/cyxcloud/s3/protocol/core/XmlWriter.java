@@ -8,7 +8,7 @@ import java.util.Deque;
  * characters that XML 1.0 forbids, which S3 writes as character references. Not thread-safe.
  */
 public final class XmlWriter {
-    public static final String NAMESPACE = "http://s3.amazonaws.com/doc/2006-03-01/";
+    static final String NAMESPACE = "http://s3.amazonaws.com/doc/2006-03-01/";
 
     private static final String GRANTEE_TYPE =
             " xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\" xsi:type=\"%s\"";

@@ -8,6 +8,7 @@ import io.cyxcloud.events.value.LockMode;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.s3.auth.core.CanonicalRequest;
+import io.cyxcloud.s3.encryption.core.CustomerKey;
 import io.cyxcloud.s3.encryption.core.RequestedEncryption;
 import io.cyxcloud.s3.listing.core.ContinuationToken;
 import io.cyxcloud.s3.lock.core.LockParser;

@@ -1,8 +1,7 @@
-package io.cyxcloud.s3.auth;
+package io.cyxcloud.s3.acl.core;
 
 import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.s3.acl.core.AclParser;
 import io.cyxcloud.s3.protocol.core.Owner;
 
 import org.jspecify.annotations.Nullable;
@@ -25,7 +24,7 @@ public final class BucketAclDocument {
         return Bytes.copyOf(document.getBytes(StandardCharsets.UTF_8));
     }
 
-    static Acl parse(Bytes document, String owner) {
+    public static Acl parse(Bytes document, String owner) {
         return AclParser.parse(document.toArray(), owner);
     }
 }

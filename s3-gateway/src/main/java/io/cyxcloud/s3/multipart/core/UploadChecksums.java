@@ -1,7 +1,11 @@
-package io.cyxcloud.s3.protocol.core;
+package io.cyxcloud.s3.multipart.core;
 
 import io.cyxcloud.events.object.ChecksumType;
 import io.cyxcloud.events.object.UploadChecksum;
+import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,9 @@
-package io.cyxcloud.s3.protocol.core;
+package io.cyxcloud.s3.encryption.core;
+
+import io.cyxcloud.s3.protocol.core.Hashes;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,0 +1,214 @@
+package io.cyxcloud.testkit.metadata;
+
+import io.cyxcloud.events.bucket.BucketCommand;
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.identity.IdentityCommand;
+import io.cyxcloud.events.identity.IdentityEvent;
+import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.query.MetadataQuery;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.MetadataRoute;
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.placement.client.IdentityClient;
+import io.cyxcloud.placement.client.RoutedMetadata;
+import io.cyxcloud.placement.membership.core.MembershipLimits;
+import io.cyxcloud.placement.query.EndOffsetSource;
+import io.cyxcloud.placement.query.QueryService;
+import io.cyxcloud.placement.runtime.AggregateKind;
+import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.runtime.SourceSeek;
+import io.cyxcloud.placement.topology.PlacementTopology;
+import io.cyxcloud.placement.topology.ServedPartitions;
+
+import org.apache.kafka.common.TopicPartition;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * The placement service without a broker. The production bucket, object and identity processors
+ * apply each command as it is appended, and the production query service and clients read the
+ * result. Chunks and nodes are not served. Needs no closing. Thread-safe.
+ */
+public final class InMemoryPlacement implements CommandLog {
+    /** More than one, so that listings are merged and bucket rules are broadcast. */
+    private static final int OBJECT_PARTITIONS = 2;
+
+    private static final Duration DEADLINE = Duration.ofSeconds(30);
+    private static final FoldLimits LIMITS =
+            new FoldLimits(
+                    MembershipLimits.DEFAULT, GarbageLimits.DEFAULT, OBJECT_PARTITIONS, 1, _ -> {});
+
+    private static final AvroCodec<BucketCommand> BUCKET = AvroCodec.strict(BucketCommand.class);
+    private static final AvroCodec<ObjectCommand> OBJECT = AvroCodec.strict(ObjectCommand.class);
+    private static final AvroCodec<IdentityCommand> IDENTITY =
+            AvroCodec.strict(IdentityCommand.class);
+    private static final AvroCodec<IdentityEvent> IDENTITY_EVENT =
+            AvroCodec.strict(IdentityEvent.class);
+
+    private final LongSupplier clockMs;
+    private final ServedPartitions served = new ServedPartitions();
+    private final Map<TopicPartition, InMemoryTask> tasks = new HashMap<>(); // guarded by this
+    private final QueryService queries;
+    private volatile QueryService staleQueries;
+    private Consumer<IdentityEvent> identityListener = _ -> {}; // guarded by this
+
+    /** Starts empty, with the system clock as the brokers' clock. */
+    public InMemoryPlacement() {
+        this(System::currentTimeMillis);
+    }
+
+    /**
+     * Starts empty.
+     *
+     * @param clockMs the brokers' clock, Unix ms
+     */
+    public InMemoryPlacement(LongSupplier clockMs) {
+        this(clockMs, Map.of());
+    }
+
+    private InMemoryPlacement(LongSupplier clockMs, Map<TopicPartition, InMemoryTask> origin) {
+        this.clockMs = clockMs;
+        for (AggregateKind kind :
+                List.of(AggregateKind.BUCKETS, AggregateKind.OBJECTS, AggregateKind.IDENTITY)) {
+            for (int i = 0; i < (kind == AggregateKind.OBJECTS ? OBJECT_PARTITIONS : 1); i++) {
+                var partition = new TopicPartition(kind.inputs().getFirst(), i);
+                var processor =
+                        PlacementTopology.processor(kind, served, LIMITS, SourceSeek.UNSUPPORTED);
+                tasks.put(
+                        partition,
+                        new InMemoryTask(processor, kind.store(), i, origin.get(partition)));
+            }
+        }
+        this.queries = new QueryService(served, new EndOffsets(), _ -> List.of(), this::appendTick);
+        this.staleQueries = queries;
+    }
+
+    /** Returns a new client with an empty bucket cache, like that of another gateway. */
+    public Metadata metadata() {
+        return new RoutedMetadata(new Route(), this, DEADLINE);
+    }
+
+    /** Returns a new client for users, groups, roles and policies. */
+    public IdentityClient identities() {
+        return new IdentityClient(new Route(), this, DEADLINE);
+    }
+
+    /** Sets the listener that receives each identity event before its command returns. */
+    public synchronized void onIdentityEvent(Consumer<IdentityEvent> listener) {
+        identityListener = listener;
+    }
+
+    /** Returns an independent service that starts with the current state. */
+    public synchronized InMemoryPlacement copy() {
+        return new InMemoryPlacement(clockMs, tasks);
+    }
+
+    /**
+     * Serves all later stale reads from the current state, like an instance that has lost the log.
+     */
+    public void freezeStaleReads() {
+        staleQueries = copy().queries;
+    }
+
+    /** Serves stale reads from the latest state again. */
+    public void resumeStaleReads() {
+        staleQueries = queries;
+    }
+
+    @Override
+    public <T> CompletableFuture<LogPosition> append(
+            Topic<T> topic, int partition, byte[] key, T value) {
+        long offset = process(topic, partition, key, value, clockMs.getAsLong());
+        return CompletableFuture.completedFuture(new LogPosition(partition, offset));
+    }
+
+    @Override
+    public int partitionCount(Topic<?> topic) {
+        return topic.equals(Topics.OBJECT_COMMANDS) ? OBJECT_PARTITIONS : 1;
+    }
+
+    /** Stamps the tick 1 ms ahead, so that a read as of now need not wait for the clock. */
+    private CompletableFuture<Long> appendTick(int partition) {
+        var tick = new ObjectCommand.IdleTick(new CommandId(UUID.randomUUID()));
+        return CompletableFuture.completedFuture(
+                process(
+                        Topics.OBJECT_COMMANDS,
+                        partition,
+                        RecordKeys.ofText("tick"),
+                        tick,
+                        clockMs.getAsLong() + 1));
+    }
+
+    private synchronized <T> long process(
+            Topic<T> topic, int partition, byte[] key, T command, long timeMs) {
+        InMemoryTask task = task(topic, partition);
+        long offset = task.endOffset();
+        List<byte[]> emitted = task.process(topic, key, encode(command), timeMs);
+        if (topic.equals(Topics.IDENTITY_COMMANDS)) {
+            emitted.stream().map(IDENTITY_EVENT::decode).forEach(identityListener);
+        }
+        return offset;
+    }
+
+    private static byte[] encode(Object command) {
+        return switch (command) {
+            case BucketCommand bucket -> BUCKET.encode(bucket);
+            case ObjectCommand object -> OBJECT.encode(object);
+            case IdentityCommand identity -> IDENTITY.encode(identity);
+            default -> throw new IllegalArgumentException("not a command: " + command);
+        };
+    }
+
+    private InMemoryTask task(Topic<?> topic, int partition) {
+        return Objects.requireNonNull(
+                tasks.get(new TopicPartition(topic.name(), partition)),
+                () -> topic.name() + " is not served in memory; use a test cluster");
+    }
+
+    private final class EndOffsets implements EndOffsetSource {
+        @Override
+        public CompletableFuture<Long> endOffset(Topic<?> topic, int partition) {
+            synchronized (InMemoryPlacement.this) {
+                return CompletableFuture.completedFuture(task(topic, partition).endOffset());
+            }
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    /** Runs queries one at a time, because the iterators of in-memory stores are not snapshots. */
+    private final class Route implements MetadataRoute {
+        @Override
+        public MetadataResponse query(MetadataQuery query, Duration within) {
+            synchronized (InMemoryPlacement.this) {
+                return queries.query(query, within);
+            }
+        }
+
+        @Override
+        public MetadataResponse queryStaleOk(MetadataQuery query, Duration within) {
+            synchronized (InMemoryPlacement.this) {
+                return staleQueries.queryStaleOk(query, within);
+            }
+        }
+
+        @Override
+        public void close() {}
+    }
+}

@@ -1,0 +1,69 @@
+package io.cyxcloud.testkit.metadata;
+
+import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.placement.runtime.SinkKey;
+
+import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.processor.TaskId;
+import org.apache.kafka.streams.processor.api.MockProcessorContext;
+import org.apache.kafka.streams.processor.api.Processor;
+import org.apache.kafka.streams.processor.api.Record;
+import org.apache.kafka.streams.state.KeyValueIterator;
+import org.apache.kafka.streams.state.KeyValueStore;
+import org.apache.kafka.streams.state.Stores;
+import org.jspecify.annotations.Nullable;
+
+import java.io.File;
+import java.util.List;
+import java.util.Properties;
+
+/** One partition of a command topic, with its processor and in-memory store. Not thread-safe. */
+final class InMemoryTask {
+    private final KeyValueStore<Bytes, byte[]> store;
+    private final MockProcessorContext<SinkKey, byte[]> context;
+    private final Processor<byte[], byte[], SinkKey, byte[]> processor;
+    private long endOffset;
+
+    /**
+     * Starts the processor.
+     *
+     * @param origin the task whose rows and end offset are copied; null to start empty
+     */
+    InMemoryTask(
+            Processor<byte[], byte[], SinkKey, byte[]> processor,
+            String storeName,
+            int partition,
+            @Nullable InMemoryTask origin) {
+        this.processor = processor;
+        this.store = Stores.inMemoryKeyValueStore(storeName).get();
+        this.context =
+                new MockProcessorContext<>(
+                        new Properties(), new TaskId(0, partition), new File("unused"));
+        if (origin != null) {
+            endOffset = origin.endOffset;
+            try (KeyValueIterator<Bytes, byte[]> rows = origin.store.all()) {
+                rows.forEachRemaining(row -> store.put(row.key, row.value));
+            }
+        }
+        context.addStateStore(store);
+        processor.init(context);
+    }
+
+    /** Returns the offset of the next command. */
+    long endOffset() {
+        return endOffset;
+    }
+
+    /**
+     * Processes an encoded command at a log time (Unix ms), and returns the encoded records that it
+     * emits.
+     */
+    List<byte[]> process(Topic<?> topic, byte[] key, byte[] value, long timeMs) {
+        context.resetForwards();
+        context.setCurrentSystemTimeMs(timeMs);
+        context.setRecordMetadata(topic.name(), context.taskId().partition(), endOffset++);
+        processor.process(new Record<>(key, value, timeMs, RecordMarker.of(topic.name(), value)));
+        return context.forwarded().stream().<byte[]>map(out -> out.record().value()).toList();
+    }
+}

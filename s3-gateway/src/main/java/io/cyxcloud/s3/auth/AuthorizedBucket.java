@@ -1,0 +1,122 @@
+package io.cyxcloud.s3.auth;
+
+import io.cyxcloud.events.object.Acl;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.s3.protocol.core.ObjectNames;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Returns the bucket with a given name to a sender who has the required permissions on it.
+ *
+ * <p>Policies are evaluated once per bucket id. A name can move to a new bucket during a request,
+ * and object lookups follow it. Each call therefore resolves the name, and evaluates again if the
+ * id has changed.
+ *
+ * <p>All methods throw {@link S3Exception} with InvalidBucketName, NoSuchBucket or AccessDenied.
+ * Not thread-safe.
+ */
+public final class AuthorizedBucket {
+    private final Metadata metadata;
+    private final RequestAuthorizer authorizer;
+    private final String name;
+    private final @Nullable String expectedOwner;
+    private final List<RequiredPermission> required;
+    private @Nullable BucketId evaluated;
+    private boolean allowed;
+
+    /**
+     * Creates an instance without looking up the bucket.
+     *
+     * @param expectedOwner the owner id that the bucket must have; null for any owner
+     */
+    public AuthorizedBucket(
+            Metadata metadata,
+            RequestAuthorizer authorizer,
+            String name,
+            @Nullable String expectedOwner,
+            List<RequiredPermission> required) {
+        this.metadata = metadata;
+        this.authorizer = authorizer;
+        this.name = name;
+        this.expectedOwner = expectedOwner;
+        this.required = List.copyOf(required);
+    }
+
+    /**
+     * Returns the cached row. If that row denies access, reads the current one, because another
+     * owner may have re-created the bucket.
+     */
+    public BucketRow row() {
+        ObjectNames.checkBucket(name);
+        return metadata.resolve(name).filter(this::isAllowed).orElseGet(this::currentRow);
+    }
+
+    /** Returns the current row, bypassing the cache. */
+    public BucketRow currentRow() {
+        ObjectNames.checkBucket(name);
+        BucketRow row =
+                metadata.bucket(name)
+                        .orElseThrow(
+                                () -> S3Error.NO_SUCH_BUCKET.failure().with("BucketName", name));
+        if (!isAllowed(row)) {
+            throw accessDenied();
+        }
+        return row;
+    }
+
+    /**
+     * Evaluates the deferred permissions against the object or upload that was looked up.
+     *
+     * @param acl its ACL, or null if it has none
+     */
+    public void authorizeFound(@Nullable Acl acl, Map<String, String> tags) {
+        if (!authorizer.allowsAfterLookup(row(), required, acl, tags, false)) {
+            throw S3Error.ACCESS_DENIED.failure();
+        }
+    }
+
+    /**
+     * Evaluates the deferred permissions against a past state of an object. Each set of tags is
+     * evaluated with and without the version id, so that a time cannot bypass a Deny on tags or on
+     * {@code s3:VersionId}.
+     */
+    public void authorizeFoundAsOf(
+            @Nullable Acl acl, List<Map<String, String>> tagSets, String versionId) {
+        BucketRow row = row();
+        List<RequiredPermission> both =
+                required.stream()
+                        .flatMap(one -> Stream.of(one, one.withVersion(versionId)))
+                        .toList();
+        if (!tagSets.stream()
+                .allMatch(tags -> authorizer.allowsAfterLookup(row, both, acl, tags, true))) {
+            throw S3Error.ACCESS_DENIED.failure();
+        }
+    }
+
+    private boolean isAllowed(BucketRow row) {
+        if (!row.bucket().equals(evaluated)) {
+            allowed =
+                    (expectedOwner == null || expectedOwner.equals(row.owner()))
+                            && authorizer.allows(row, required);
+            evaluated = row.bucket();
+        }
+        return allowed;
+    }
+
+    private S3Exception accessDenied() {
+        return required.stream().anyMatch(permission -> permission.action().readsHistory())
+                ? S3Error.ACCESS_DENIED.failure(
+                        "Access Denied. An as-of read needs the S3 actions for current objects"
+                                + " and for versions, and cyx:GetObjectAsOf or cyx:ListBucketAsOf.")
+                : S3Error.ACCESS_DENIED.failure();
+    }
+}
