@@ -24,7 +24,7 @@ limit 20;
 -- Redundancy: chunks by storage class and available shards.
 select storage_class,
        health,
-       coalesce(shards_left, data_shards + parity_shards) as shards_left,
+       coalesce(shards_available, data_shards + parity_shards) as shards_available,
        count(*) as chunks
 from chunks
 where health is distinct from 'released'
@@ -33,7 +33,7 @@ order by 1, 3;
 
 -- Utilization and shard count of each node.
 select n.datacenter, n.rack, n.node, n.health,
-       round(100.0 * n.kept_bytes / nullif(n.capacity_bytes, 0), 1) as percent_used,
+       round(100.0 * n.live_bytes / nullif(n.capacity_bytes, 0), 1) as percent_used,
        (select count(*) from shards s where s.node = n.node) as shards
 from nodes n
 order by 1, 2, 3;
@@ -70,7 +70,7 @@ select date_trunc('day', r.at) as day,
 from repairs r
 left join lateral (
     select max(at) as at
-    from repair_orders o
+    from repair_commands o
     where o.stream_id = r.stream_id
       and o.chunk_index = r.chunk_index
       and o.shard_index = r.shard_index

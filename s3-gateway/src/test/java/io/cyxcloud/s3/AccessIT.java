@@ -481,7 +481,7 @@ class AccessIT {
                         BucketSetting.POLICY,
                         null,
                         9,
-                        null));
+                        metadata.bucket(BUCKET).orElseThrow().bucket()));
         Awaitility.await().until(() -> status("GET", "/" + BUCKET + "/public/k") == 403);
     }
 

@@ -59,10 +59,9 @@ public sealed interface BucketCommand {
     sealed interface ForExistingBucket extends BucketCommand {
         /**
          * Returns the id of the target bucket, so that the command cannot affect a bucket
-         * re-created under the same name. Older software sends null, which matches any bucket with
-         * that name.
+         * re-created under the same name.
          */
-        @Nullable BucketId bucket();
+        BucketId bucket();
     }
 
     /** Starts a bucket deletion, or supersedes an earlier deletion attempt. */
@@ -93,7 +92,7 @@ public sealed interface BucketCommand {
             BucketSetting setting,
             @Nullable Bytes document,
             long atMs,
-            @Nullable BucketId bucket,
+            BucketId bucket,
             @Nullable CommandId expectedLastCommand)
             implements ForExistingBucket {
         /** Creates an unconditional command. */
@@ -103,7 +102,7 @@ public sealed interface BucketCommand {
                 BucketSetting setting,
                 @Nullable Bytes document,
                 long atMs,
-                @Nullable BucketId bucket) {
+                BucketId bucket) {
             this(commandId, name, setting, document, atMs, bucket, null);
         }
     }
@@ -117,7 +116,7 @@ public sealed interface BucketCommand {
             String name,
             BucketVersioning versioning,
             long atMs,
-            @Nullable BucketId bucket)
+            BucketId bucket)
             implements ForExistingBucket {}
 
     /** Permanently enables object lock and sets the default retention. Requires versioning. */
@@ -126,7 +125,7 @@ public sealed interface BucketCommand {
             String name,
             @Nullable DefaultRetention defaultRetention,
             long atMs,
-            @Nullable BucketId bucket)
+            BucketId bucket)
             implements ForExistingBucket {}
 
     /** Confirms that every object partition has applied this revision of the bucket rules. */

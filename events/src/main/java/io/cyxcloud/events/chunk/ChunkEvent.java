@@ -2,8 +2,6 @@ package io.cyxcloud.events.chunk;
 
 import io.cyxcloud.events.value.ChunkId;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 
 /**
@@ -26,23 +24,13 @@ public sealed interface ChunkEvent {
      * @param missing indexes of the missing shards; empty if those are back and the rest were never
      *     acknowledged
      * @param availableCount number of available shards
-     * @param layout the chunk layout that repair needs; null in records from older software
+     * @param layout the chunk layout that repair needs
      */
     record ChunkDegraded(
-            ChunkId chunk, List<Integer> missing, int availableCount, @Nullable ChunkLayout layout)
+            ChunkId chunk, List<Integer> missing, int availableCount, ChunkLayout layout)
             implements ChunkEvent {
         public ChunkDegraded {
             missing = List.copyOf(missing);
-        }
-
-        /** Creates the event without a layout. */
-        public ChunkDegraded(ChunkId chunk, List<Integer> missing, int availableCount) {
-            this(chunk, missing, availableCount, null);
-        }
-
-        /** Returns a copy without the layout, for consumers that need only the counts. */
-        public ChunkDegraded withoutLayout() {
-            return new ChunkDegraded(chunk, missing, availableCount);
         }
     }
 

@@ -21,8 +21,7 @@ public sealed interface PlacementEvent {
      * @param lengthBytes encrypted size of the chunk in bytes, before padding to k equal shards
      * @param shardSizeBytes size of each shard in bytes
      * @param nodes distinct node ids; element i is the node for shard i
-     * @param leaseEndMs deadline for committing the stream, Unix ms; 0 in records that predate
-     *     leases
+     * @param leaseEndMs deadline for committing the stream, Unix ms; 0 if the stream has no lease
      * @param datacenters datacenters that may ever store the shards; empty for all
      */
     record ChunkPlaced(

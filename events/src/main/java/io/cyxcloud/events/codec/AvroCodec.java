@@ -23,9 +23,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * Encodes and decodes one record class, or one sealed interface of records. The format is that of
  * Apicurio's Kafka serde: a zero byte, the schema id as 4 bytes big-endian, and the Avro binary.
  *
- * <p>Used for state store rows and query bodies; topics use {@link EventSerde}. Data in the current
- * schema is decoded directly into Java records. Other versions go through Avro's schema resolution.
- * Thread-safe.
+ * <p>Writes all topics, state store rows and query bodies, and reads them for the folds. Data in
+ * the current schema is decoded directly into Java records, without Avro's intermediate objects.
+ * Other versions go through Avro's schema resolution. {@link EventSerde} produces the same bytes
+ * with Apicurio's library. Thread-safe.
  */
 public final class AvroCodec<T> {
     static final byte MAGIC = 0;
@@ -116,19 +117,12 @@ public final class AvroCodec<T> {
     }
 
     private T decode(byte[] bytes, boolean exactly) {
-        if (bytes.length < HEADER_BYTES || bytes[0] != MAGIC) {
-            throw new UnreadableRecordException(
-                    "value of " + bytes.length + " bytes has no record header");
-        }
-        int id = ByteBuffer.wrap(bytes, 1, 4).getInt();
+        int id = schemaId(bytes);
         BinaryDecoder decoder = body(bytes);
         try {
             RecordMapping current = currentById.get(id);
             if (exactly && current == null) {
-                AvroLengths.check(
-                        readers.computeIfAbsent(id, this::reader).getSchema(),
-                        body(bytes),
-                        bytes.length);
+                checkLengths(bytes);
             }
             T value =
                     current != null
@@ -145,6 +139,38 @@ public final class AvroCodec<T> {
         } catch (org.apache.avro.AvroRuntimeException | UnsupportedOperationException e) {
             throw new UnreadableRecordException("a record of schema id " + id + " is corrupt", e);
         }
+    }
+
+    /**
+     * Checks that the bytes are exactly one record in a schema of this type. Afterwards a library
+     * can decode them without allocating more than the input justifies.
+     *
+     * @throws UnreadableRecordException if they are not
+     */
+    void checkLengths(byte[] bytes) {
+        int id = schemaId(bytes);
+        Schema written = readers.computeIfAbsent(id, this::reader).getSchema();
+        BinaryDecoder decoder = body(bytes);
+        try {
+            AvroLengths.check(written, decoder, bytes.length);
+            if (!decoder.isEnd()) {
+                throw new IOException("trailing bytes");
+            }
+        } catch (IOException | RuntimeException e) {
+            throw new UnreadableRecordException("a record of schema id " + id + " is corrupt", e);
+        }
+    }
+
+    SchemaBundle bundle() {
+        return bundle;
+    }
+
+    private static int schemaId(byte[] bytes) {
+        if (bytes.length < HEADER_BYTES || bytes[0] != MAGIC) {
+            throw new UnreadableRecordException(
+                    "value of " + bytes.length + " bytes has no record header");
+        }
+        return ByteBuffer.wrap(bytes).getInt(1);
     }
 
     private static BinaryDecoder body(byte[] bytes) {

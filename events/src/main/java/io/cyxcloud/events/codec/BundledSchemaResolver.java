@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Resolves ids for Apicurio's serde from the {@link SchemaBundle} instead of a registry.
@@ -22,6 +23,7 @@ import java.util.Map;
  */
 final class BundledSchemaResolver<U> implements SchemaResolver<Schema, U> {
     private final SchemaBundle bundle;
+    private final Map<Integer, SchemaLookupResult<Schema>> results = new ConcurrentHashMap<>();
     private @Nullable SchemaParser<Schema, U> parser;
 
     BundledSchemaResolver(SchemaBundle bundle) {
@@ -61,7 +63,7 @@ final class BundledSchemaResolver<U> implements SchemaResolver<Schema, U> {
         if (id == null) {
             throw new UnreadableRecordException("schema reference has no content id: " + reference);
         }
-        return result(bundle.byId(id.intValue()), id);
+        return results.computeIfAbsent(id.intValue(), known -> result(bundle.byId(known), known));
     }
 
     @Override

@@ -15,20 +15,28 @@ import java.util.Map;
 
 /**
  * Kafka serde for one sealed type of commands or events. Wraps Apicurio's Avro serde and resolves
- * ids from the bundled schemas. Each serializer and deserializer belongs to a single Kafka client.
+ * ids from the bundled schemas. Its bytes are identical to those of {@link AvroCodec}.
+ *
+ * <p>Given a record's headers, as by a Kafka consumer, the deserializer returns null for padding
+ * and for a record without a {@link RecordMarker}. It throws {@link UnreadableRecordException} for
+ * other values that it cannot decode. Serializers and deserializers are thread-safe.
  */
 public final class EventSerde<T> implements Serde<T> {
     private final AvroCodec<T> codec;
 
     public EventSerde(Class<T> type) {
-        this.codec = AvroCodec.forEvents(type);
+        this(AvroCodec.forEvents(type));
+    }
+
+    EventSerde(AvroCodec<T> codec) {
+        this.codec = codec;
     }
 
     @Override
     public Serializer<T> serializer() {
         var avro =
                 new AvroKafkaSerializer<SpecificRecordBase>(
-                        new BundledSchemaResolver<>(SchemaBundle.events()));
+                        new BundledSchemaResolver<>(codec.bundle()));
         avro.configure(Map.of(), false);
         return new Serializer<>() {
             @Override
@@ -57,7 +65,7 @@ public final class EventSerde<T> implements Serde<T> {
     public Deserializer<T> deserializer() {
         var avro =
                 new AvroKafkaDeserializer<SpecificRecordBase>(
-                        new BundledSchemaResolver<>(SchemaBundle.events()));
+                        new BundledSchemaResolver<>(codec.bundle()));
         avro.configure(Map.of(AvroSerdeConfig.USE_SPECIFIC_AVRO_READER, true), false);
         return new Deserializer<>() {
             @Override
@@ -66,7 +74,18 @@ public final class EventSerde<T> implements Serde<T> {
                 return bytes == null ? null : read(topic, bytes);
             }
 
+            @Override
+            @SuppressWarnings("NullAway") // null tells the consumer to skip the record
+            public T deserialize(String topic, Headers headers, byte @Nullable [] bytes) {
+                return bytes == null
+                                || bytes.length == 0
+                                || !RecordMarker.isPresent(headers, topic, bytes)
+                        ? null
+                        : read(topic, bytes);
+            }
+
             private T read(String topic, byte[] bytes) {
+                codec.checkLengths(bytes);
                 try {
                     return codec.fromAvro(avro.deserialize(topic, bytes));
                 } catch (UnreadableRecordException e) {

@@ -211,7 +211,7 @@ final class Mappings {
     private static Mapping map(Mapping element) {
         return new Value(
                 map -> each(sorted((Map<?, ?>) map), element::toAvro),
-                map -> each((Map<?, ?>) map, element::fromAvro),
+                map -> sorted(each((Map<?, ?>) map, element::fromAvro)),
                 (map, out) -> {
                     out.writeMapStart();
                     out.setItemCount(((Map<?, ?>) map).size());

@@ -6,12 +6,14 @@ import io.cyxcloud.events.topic.Topics;
 
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /**
@@ -33,12 +35,22 @@ public final class RecordDecoder<T> {
 
     private final Topic<T> topic;
     private final AvroCodec<T> codec;
+    private final Function<byte[], T> decode;
     private final IntSupplier partitionCounter;
     private volatile int partitionCount;
 
     private RecordDecoder(Topic<T> topic, AvroCodec<T> codec, IntSupplier partitionCounter) {
+        this(topic, codec, codec::decodeExactly, partitionCounter);
+    }
+
+    private RecordDecoder(
+            Topic<T> topic,
+            AvroCodec<T> codec,
+            Function<byte[], T> decode,
+            IntSupplier partitionCounter) {
         this.topic = topic;
         this.codec = codec;
+        this.decode = decode;
         this.partitionCounter = partitionCounter;
     }
 
@@ -69,6 +81,17 @@ public final class RecordDecoder<T> {
     /** Like {@link #lenient(Topic, IntSupplier)}, for a topic whose partitions own no state. */
     public static <T> RecordDecoder<T> lenient(Topic<T> topic) {
         return lenient(topic, withoutPartitionCount(topic));
+    }
+
+    /**
+     * Returns a decoder that classifies records the same way, but decodes them with Apicurio's
+     * deserializer. It is used where events leave CyxCloud, so that those outputs show the same
+     * values as any other consumer of the topics would read.
+     */
+    public RecordDecoder<T> withApicurio() {
+        Deserializer<T> apicurio = new EventSerde<>(codec).deserializer();
+        return new RecordDecoder<>(
+                topic, codec, value -> apicurio.deserialize(topic.name(), value), partitionCounter);
     }
 
     /**
@@ -131,7 +154,7 @@ public final class RecordDecoder<T> {
         }
         T decoded;
         try {
-            decoded = codec.decodeExactly(value);
+            decoded = decode.apply(value);
         } catch (UnreadableRecordException e) {
             return new Decoded.Newer<>(String.valueOf(e.getMessage()));
         }

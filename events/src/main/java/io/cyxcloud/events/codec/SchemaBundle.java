@@ -3,29 +3,29 @@ package io.cyxcloud.events.codec;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaNormalization;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Looks up schemas by id. Contains every version of every schema, from {@code schema-history/} in
- * the jar, and can fetch the schemas of newer software from fallback sources. Thread-safe.
+ * Looks up schemas by id. Contains every version of every schema, from {@value #HISTORY} in the jar
+ * (one schema per line, oldest first), and can fetch the schemas of newer software from fallback
+ * sources. Thread-safe.
  *
  * <p>An id is 30 bits of the CRC-64-AVRO fingerprint of the schema's canonical form, with bit 30
  * set. Writers therefore agree on ids without a registry, and the ids cannot collide with those
  * that a registry assigns from 1 upwards. A test checks that bundled schemas have distinct ids.
  */
 public final class SchemaBundle {
-    public static final String HISTORY_INDEX = "schema-history/index.txt";
+    static final String HISTORY = "schema-history.jsonl";
 
     private static final int ID_BITS = 30;
 
@@ -40,15 +40,32 @@ public final class SchemaBundle {
         this.byId = byId;
     }
 
-    /**
-     * Loads the bundle from the resources in the package of {@code anchor}.
-     *
-     * @param anchor a class in the package that contains {@code schema-history/index.txt}
-     */
-    public static SchemaBundle load(Class<?> anchor) {
-        SchemaBundle bundle = new SchemaBundle(new HashMap<>());
-        bundle.loadAll(anchor);
-        return bundle;
+    /** Loads a new bundle with the schemas of the event log and no fallback sources. */
+    public static SchemaBundle load() {
+        try (InputStream in = SchemaBundle.class.getResourceAsStream(HISTORY)) {
+            if (in == null) {
+                throw new IllegalStateException("the jar lacks " + HISTORY + ": rebuild it");
+            }
+            return parse(new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Parses the lines of a history, and numbers the versions of each schema in that order. */
+    static SchemaBundle parse(List<String> history) {
+        Map<Integer, Version> byId = new LinkedHashMap<>();
+        Map<String, Integer> counts = new HashMap<>();
+        for (String line : history) {
+            Schema schema = new Schema.Parser().parse(line);
+            String name = schema.getName();
+            Version version = new Version(name, counts.merge(name, 1, Integer::sum), schema);
+            Version other = byId.put(idOf(schema), version);
+            if (other != null) {
+                throw new IllegalStateException(name + " and " + other.name + " share an id");
+            }
+        }
+        return new SchemaBundle(byId);
     }
 
     /** Returns the schemas of the event log. */
@@ -115,37 +132,7 @@ public final class SchemaBundle {
         return byId.size();
     }
 
-    private void loadAll(Class<?> anchor) {
-        for (String name : read(anchor, HISTORY_INDEX).lines().toList()) {
-            Schema schema = new Schema.Parser().parse(read(anchor, "schema-history/" + name));
-            int dash = name.lastIndexOf('-');
-            int number = Integer.parseInt(name.substring(dash + 1, name.lastIndexOf('.')));
-            Version version = new Version(name.substring(0, dash), number, schema);
-            Version other = byId.put(idOf(schema), version);
-            if (other != null) {
-                throw new IllegalStateException(
-                        version.name + " and " + other.name + " share an id");
-            }
-        }
-    }
-
-    private static String read(Class<?> anchor, String name) {
-        try (InputStream in = anchor.getResourceAsStream(name)) {
-            if (in == null) {
-                throw new IllegalStateException("the jar lacks " + name);
-            }
-            var reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
-            StringBuilder text = new StringBuilder();
-            for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-                text.append(line).append('\n');
-            }
-            return text.toString();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     private static final class Holder {
-        static final SchemaBundle EVENTS = load(SchemaBundle.class);
+        static final SchemaBundle EVENTS = load();
     }
 }

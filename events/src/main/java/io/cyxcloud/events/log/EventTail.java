@@ -31,7 +31,7 @@ public final class EventTail<T> implements AutoCloseable {
     }
 
     private final Topic<T> topic;
-    private final RecordDecoder<T> decoder;
+    private RecordDecoder<T> decoder;
     private final LogReader reader;
 
     public EventTail(KafkaAccess kafka, Topic<T> topic, From from) {
@@ -70,6 +70,12 @@ public final class EventTail<T> implements AutoCloseable {
      */
     public boolean topicExists() {
         return !reader.assignment().isEmpty();
+    }
+
+    /** Makes this tail decode as in {@link RecordDecoder#withApicurio}, and returns it. */
+    public EventTail<T> withApicurio() {
+        decoder = decoder.withApicurio();
+        return this;
     }
 
     /** Passes all records up to the current end offsets to the sink, then returns. */

@@ -18,8 +18,7 @@ import io.cyxcloud.events.value.NodeLocation;
  *     microseconds; 0 without writes
  * @param scrubPermille progress of the current scrub pass, 0 to 1,000
  * @param corruptCount corrupt shards that scrubbing has found since the node started
- * @param liveBytes the part of {@code usedBytes} that belongs to undeleted shards; -1 in records
- *     from older software
+ * @param liveBytes the part of {@code usedBytes} that belongs to undeleted shards
  * @param gatewayReadCount gateway reads served since the last heartbeat
  * @param gatewayReadP99Us 99th percentile latency of gateway reads on the node, including queueing,
  *     in microseconds; 0 without reads
@@ -99,10 +98,5 @@ public record Heartbeat(
     /** Returns the node's effective capacity, which its file system may limit. */
     public long usableBytes() {
         return availableBytes < 0 ? capacityBytes : usedBytes + availableBytes;
-    }
-
-    /** Returns the used bytes without deleted shards. Use this to judge how full the node is. */
-    public long retainedBytes() {
-        return liveBytes < 0 ? usedBytes : liveBytes;
     }
 }

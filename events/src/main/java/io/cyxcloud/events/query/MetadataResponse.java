@@ -47,15 +47,7 @@ public sealed interface MetadataResponse {
     }
 
     /** The outcome of an identity command. */
-    sealed interface IdentityCommandResponse extends MetadataResponse {
-        IdentityReply reply();
-    }
-
-    record IdentityOutcomeResponse(IdentityReply.LegacyReply reply)
-            implements IdentityCommandResponse {}
-
-    record EntityOutcomeResponse(IdentityReply.EntityDone reply)
-            implements IdentityCommandResponse {}
+    record IdentityOutcomeResponse(IdentityReply reply) implements MetadataResponse {}
 
     record EntitiesResponse(List<EntityRow> rows) implements MetadataResponse {
         public EntitiesResponse {

@@ -15,7 +15,7 @@ public sealed interface RepairEvent {
      * @param from node that previously stored the shard or was assigned it
      * @param to node that now stores the shard
      * @param sources indexes of the shards read for this rebuild, shared by all shards rebuilt with
-     *     it; empty if the shard was copied or intact, and in records from older software
+     *     it; empty if the shard was copied or intact
      */
     record ShardRelocated(ShardId shard, NodeId from, NodeId to, long atMs, List<Integer> sources)
             implements RepairEvent {

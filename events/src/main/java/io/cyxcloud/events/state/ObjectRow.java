@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     versioned
  * @param nullVersion whether this is S3's null version
  * @param sinceMs for a current version, the log time of the command that last changed the row, Unix
- *     ms; 0 until the row is stored, and in rows that predate history
+ *     ms; 0 until the row is stored
  */
 public record ObjectRow(
         ObjectVersion version,

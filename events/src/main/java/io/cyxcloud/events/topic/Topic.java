@@ -5,7 +5,7 @@ package io.cyxcloud.events.topic;
  *
  * @param name topic name on the broker
  * @param description human-readable description of the contents
- * @param valueType the sealed type or record of the values, which {@code EventSerde} encodes
+ * @param valueType the sealed type or record of the values, each of which has an Avro schema
  * @param partitioning partitioning scheme, which selects one of the configured partition counts
  * @param retention how long records are retained
  */

@@ -7,11 +7,9 @@ package io.cyxcloud.events.value;
  * @param chunkSizeBytes plaintext size of the first chunks; 0 if the stream is empty
  * @param chunkCount number of chunks; 0 if the stream is empty
  * @param lengthBytes plaintext length of the stream
- * @param chunkSizeBytesMax limit up to which the chunk size doubles (see {@link ChunkSizes}); 0 in
- *     records that predate doubling, meaning {@code chunkSizeBytes}
+ * @param chunkSizeBytesMax limit up to which the chunk size doubles (see {@link ChunkSizes})
  * @param leaseEndMs log time after which a commit is rejected and the shards of an uncommitted
- *     stream may be deleted, Unix ms; 0 in records that predate leases, whose streams are not
- *     collected
+ *     stream may be deleted, Unix ms; 0 if the stream has no lease
  */
 public record StreamManifest(
         StreamId stream,
@@ -28,9 +26,7 @@ public record StreamManifest(
     public static final long LEASE_MS_MAX = 7 * 24 * 3_600_000L;
 
     public StreamManifest {
-        if (chunkSizeBytesMax == 0) {
-            chunkSizeBytesMax = chunkSizeBytes;
-        }
+
         ChunkSizes sizes = new ChunkSizes(chunkSizeBytes, chunkSizeBytesMax);
         boolean empty = chunkSizeBytes == 0;
         if (lengthBytes < 0

@@ -3,105 +3,76 @@ package io.cyxcloud.events.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.events.bucket.BucketCommand;
-import io.cyxcloud.events.bucket.BucketEvent;
-import io.cyxcloud.events.chunk.ChunkEvent;
-import io.cyxcloud.events.chunk.ShardEvent;
-import io.cyxcloud.events.chunk.StreamEvent;
-import io.cyxcloud.events.identity.IdentityCommand;
-import io.cyxcloud.events.identity.IdentityEvent;
-import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.events.node.NodeCommand;
-import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.object.ObjectCommand;
-import io.cyxcloud.events.object.ObjectEvent;
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataResponse;
-import io.cyxcloud.events.repair.RepairCommand;
-import io.cyxcloud.events.repair.RepairEvent;
-import io.cyxcloud.events.settlement.SettlementEvent;
-import io.cyxcloud.events.state.BucketRow;
-import io.cyxcloud.events.state.ChunkRow;
-import io.cyxcloud.events.state.DecisionRow;
-import io.cyxcloud.events.state.StreamRow;
-import io.cyxcloud.events.state.UploadRow;
-import io.cyxcloud.events.state.VersionRow;
-import io.cyxcloud.events.usage.UsageEvent;
-import io.cyxcloud.events.value.ClusterMap;
 
-import org.apache.avro.io.BinaryEncoder;
-import org.apache.avro.io.EncoderFactory;
-import org.apache.avro.specific.SpecificDatumWriter;
-import org.apache.avro.specific.SpecificRecordBase;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.Serializer;
 import org.junit.jupiter.api.Test;
 
-import java.io.ByteArrayOutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** Compares the direct binary encoder and decoder with the Avro library. */
+/** Compares the direct binary encoder and decoder with Apicurio's serdes. */
 class AvroCodecTest {
-    private static final int VALUES_PER_TYPE = 20;
-
-    private static final List<Class<?>> TYPES =
-            List.of(
-                    BucketCommand.class,
-                    BucketEvent.class,
-                    ObjectCommand.class,
-                    ObjectEvent.class,
-                    ShardEvent.class,
-                    StreamEvent.class,
-                    ChunkEvent.class,
-                    Heartbeat.class,
-                    NodeEvent.class,
-                    NodeCommand.class,
-                    ClusterMap.class,
-                    RepairCommand.class,
-                    RepairEvent.class,
-                    IdentityCommand.class,
-                    IdentityEvent.class,
-                    UsageEvent.class,
-                    SettlementEvent.class,
-                    MetadataQuery.class,
-                    MetadataResponse.class,
-                    BucketRow.class,
-                    ChunkRow.class,
-                    DecisionRow.class,
-                    StreamRow.class,
-                    UploadRow.class,
-                    VersionRow.class);
+    private static final int VALUES_PER_SCHEMA = 10;
+    private static final Path SOURCES = Path.of("src/main/java");
 
     @Test
-    void writesTheBytesThatAvroWritesAndReadsThemBack() throws Exception {
+    void everySchemaHasTheSameBytesAsInApicurioInBothDirections() throws Exception {
         long seed = Long.getLong("seed", System.nanoTime());
         System.out.println("AvroCodecTest seed: " + seed);
         RandomRecords any = new RandomRecords(new Random(seed));
-        for (Class<?> type : TYPES) {
-            assertMatchesAvro(type, any);
+        Set<String> schemas = SchemaHistoryTest.current().keySet();
+        List<Class<?>> types =
+                records().stream().filter(type -> schemas.contains(type.getSimpleName())).toList();
+        assertThat(types).map(Class::getSimpleName).containsAll(schemas);
+        for (Class<?> type : types) {
+            assertMatchesApicurio(type, any);
         }
     }
 
-    private static <T> void assertMatchesAvro(Class<T> type, RandomRecords any) throws Exception {
+    private static <T> void assertMatchesApicurio(Class<T> type, RandomRecords any) {
         AvroCodec<T> codec = AvroCodec.forEvents(type);
-        for (int i = 0; i < VALUES_PER_TYPE; i++) {
-            T value = type.cast(any.of(type));
-            byte[] bytes = codec.encode(value);
-            assertThat(Arrays.copyOfRange(bytes, 5, bytes.length))
-                    .as("%s", value)
-                    .isEqualTo(byAvro(codec.toAvro(value)));
-            assertThat(codec.decode(bytes)).isEqualTo(value);
-            assertThat(codec.fromAvro(codec.toAvro(value))).isEqualTo(value);
+        EventSerde<T> apicurio = new EventSerde<>(type);
+        try (Serializer<T> serializer = apicurio.serializer();
+                Deserializer<T> deserializer = apicurio.deserializer()) {
+            for (int i = 0; i < VALUES_PER_SCHEMA; i++) {
+                T value = type.cast(any.of(type));
+                byte[] ours = codec.encode(value);
+                byte[] theirs = serializer.serialize("t", value);
+                assertThat(ours).as("%s", value).isEqualTo(theirs);
+                assertThat(codec.decode(theirs)).isEqualTo(value);
+                assertThat(deserializer.deserialize("t", ours)).isEqualTo(value);
+            }
         }
     }
 
-    private static byte[] byAvro(SpecificRecordBase avro) throws Exception {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        BinaryEncoder encoder = EncoderFactory.get().binaryEncoder(out, null);
-        new SpecificDatumWriter<SpecificRecordBase>(avro.getSchema()).write(avro, encoder);
-        encoder.flush();
-        return out.toByteArray();
+    /** Returns all record classes of this module. */
+    private static List<Class<?>> records() throws Exception {
+        List<Class<?>> records = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(SOURCES)) {
+            for (Path file : files.toList()) {
+                String name = SOURCES.relativize(file).toString().replace('/', '.');
+                if (name.endsWith(".java") && !name.endsWith("package-info.java")) {
+                    Class<?> outer =
+                            Class.forName(
+                                    name.replaceFirst("\\.java$", ""),
+                                    false,
+                                    AvroCodec.class.getClassLoader());
+                    Stream.of(outer.getNestMembers()).filter(Class::isRecord).forEach(records::add);
+                }
+            }
+        }
+        records.sort(Comparator.comparing(Class::getName)); // so that a seed replays
+        return records;
     }
 
     @Test

@@ -3,6 +3,9 @@ package io.cyxcloud.events.codec;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.WrappedKey;
 
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +48,22 @@ final class RandomRecords {
         }
         if (type == Day.class) {
             return new Day("2026-12-21").plus(random.nextInt(1_000));
+        }
+        if (type == WrappedKey.class) {
+            return new WrappedKey(text(), bytes(60), bytes(8));
+        }
+        if (type == StreamManifest.class) {
+            int chunkBytes = 1 << random.nextInt(21);
+            int chunkCount = 1 + random.nextInt(200);
+            long lengthBytes = (long) chunkBytes * chunkCount - random.nextInt(chunkBytes);
+            return new StreamManifest(
+                    (StreamId) of(StreamId.class),
+                    chunkBytes,
+                    chunkCount,
+                    lengthBytes,
+                    (WrappedKey) of(WrappedKey.class),
+                    chunkBytes,
+                    NUMBERS[random.nextInt(NUMBERS.length)]);
         }
         if (type.isSealed()) {
             Class<?>[] options = type.getPermittedSubclasses();
@@ -102,9 +121,7 @@ final class RandomRecords {
             return new UUID(random.nextLong(), random.nextLong());
         }
         if (raw == Bytes.class) {
-            byte[] bytes = new byte[random.nextInt(6) == 0 ? 60 : random.nextInt(33)];
-            random.nextBytes(bytes);
-            return Bytes.copyOf(bytes);
+            return bytes(random.nextInt(6) == 0 ? 60 : random.nextInt(33));
         }
         long number = NUMBERS[random.nextInt(NUMBERS.length)];
         return switch (raw.getName()) {
@@ -131,6 +148,12 @@ final class RandomRecords {
             map.put(text(), value(value));
         }
         return map;
+    }
+
+    private Bytes bytes(int size) {
+        byte[] bytes = new byte[size];
+        random.nextBytes(bytes);
+        return Bytes.copyOf(bytes);
     }
 
     private String text() {

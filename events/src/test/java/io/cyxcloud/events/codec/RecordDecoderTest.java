@@ -45,6 +45,7 @@ class RecordDecoderTest {
 
     private final RecordDecoder<ObjectCommand> decoder =
             RecordDecoder.strict(Topics.OBJECT_COMMANDS, () -> PARTITIONS);
+    private final RecordDecoder<ObjectCommand> apicurio = decoder.withApicurio();
 
     @Test
     void readsAMarkedRecord() {
@@ -149,7 +150,43 @@ class RecordDecoderTest {
         }
     }
 
+    @Test
+    void apicurioClassifiesValidAndDamagedRecordsTheSameWay() {
+        long seed = Long.getLong("seed", System.nanoTime());
+        System.out.println("RecordDecoderTest seed: " + seed);
+        Random random = new Random(seed);
+        Topics.ALL.forEach(topic -> assertSameClassification(topic, random));
+    }
+
+    private static <T> void assertSameClassification(Topic<T> topic, Random random) {
+        RecordDecoder<T> direct = RecordDecoder.strict(topic, () -> 2);
+        RecordDecoder<T> apicurio = direct.withApicurio();
+        AvroCodec<T> codec = AvroCodec.strict(topic.valueType());
+        RandomRecords any = new RandomRecords(random);
+        for (int round = 0; round < 10; round++) {
+            byte[] valid = codec.encode(topic.valueType().cast(any.of(topic.valueType())));
+            for (int damage = 0; damage < 20; damage++) {
+                byte[] value =
+                        Arrays.copyOf(
+                                valid,
+                                damage == 1 ? random.nextInt(valid.length + 2) : valid.length);
+                if (damage > 1) {
+                    value[random.nextInt(value.length)] = (byte) random.nextInt();
+                }
+                var record = record(0, KEY, value, RecordMarker.of(topic.name(), value));
+                Decoded<T> expected = direct.classify(record);
+                if (expected
+                        instanceof Decoded.Newer) { // the libraries word the reason differently
+                    assertThat(apicurio.classify(record)).isInstanceOf(Decoded.Newer.class);
+                } else {
+                    assertThat(apicurio.classify(record)).isEqualTo(expected);
+                }
+            }
+        }
+    }
+
     private void assertForeign(ConsumerRecord<byte[], byte[]> record) {
+        assertThat(apicurio.classify(record)).isEqualTo(decoder.classify(record));
         assertThat(decoder.classify(record)).isInstanceOf(Decoded.Foreign.class);
         assertThat(decoder.read(record)).isEmpty();
     }

@@ -2,17 +2,19 @@ package io.cyxcloud.events.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.codec.SchemaBundle.Version;
+
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
-import org.apache.avro.SchemaFormatter;
 import org.apache.avro.specific.SpecificData;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,53 +22,61 @@ import java.util.stream.Stream;
 
 /**
  * Checks that every version of a schema can read every other version. A changed schema needs a new
- * file in the history, which {@code mvn -pl events test -Dschemas.accept=true} writes.
+ * line in the history, which {@code mvn -pl events test -Dschemas.accept=true} appends.
  */
 class SchemaHistoryTest {
     private static final Path HISTORY =
-            Path.of("src/main/resources/io/cyxcloud/events/codec/schema-history");
+            Path.of("src/main/resources/io/cyxcloud/events/codec", SchemaBundle.HISTORY);
+
+    @BeforeAll
+    static void appendChangedSchemasIfAccepted() throws IOException {
+        if (Boolean.getBoolean("schemas.accept")) {
+            SchemaBundle known = history();
+            List<String> added =
+                    current().values().stream()
+                            .filter(schema -> !known.isBundled(SchemaBundle.idOf(schema)))
+                            .map(Schema::toString)
+                            .toList();
+            Files.write(HISTORY, added, StandardOpenOption.APPEND);
+        }
+    }
 
     @Test
     void everyCurrentSchemaIsTheLatestOfItsHistory() throws IOException {
-        if (Boolean.getBoolean("schemas.accept")) {
-            accept();
-        }
-        Map<String, List<Schema>> history = history();
-        assertThat(current()).isNotEmpty();
-        current()
-                .forEach((name, schema) ->
-                        assertThat(history.getOrDefault(name, List.of()))
-                                .as("history of " + name)
-                                .isNotEmpty()
-                                .last()
+        Map<String, Schema> latest = new TreeMap<>();
+        history().schemas().forEach(schema -> latest.put(schema.getName(), schema));
+        assertThat(current())
+                .isNotEmpty()
+                .allSatisfy((name, schema) ->
+                        assertThat(latest.get(name))
+                                .as("latest version of %s; add it with -Dschemas.accept=true", name)
                                 .isEqualTo(schema));
     }
 
     @Test
     void everyVersionReadsEveryOther() throws IOException {
-        for (List<Schema> versions : history().values()) {
-            for (Schema reader : versions) {
-                for (Schema writer : versions) {
-                    assertThat(
-                                    SchemaCompatibility.checkReaderWriterCompatibility(
-                                                    reader, writer)
-                                            .getType())
-                            .as(writer.getName())
-                            .isEqualTo(SchemaCompatibility.SchemaCompatibilityType.COMPATIBLE);
-                }
-            }
-        }
+        assertThat(incompatibilities(history())).isEmpty();
+    }
+
+    @Test
+    void addingOrRemovingAFieldNeedsADefault() {
+        String empty = "{\"type\":\"record\",\"name\":\"A\",\"fields\":[]}";
+        String required = empty.replace("[]", "[{\"name\":\"n\",\"type\":\"int\"}]");
+        String optional = required.replace("\"int\"", "\"int\",\"default\":0");
+        assertThat(incompatibilities(SchemaBundle.parse(List.of(empty, optional)))).isEmpty();
+        assertThat(incompatibilities(SchemaBundle.parse(List.of(empty, required))))
+                .containsExactly("A: version 2 cannot read version 1");
+        assertThat(incompatibilities(SchemaBundle.parse(List.of(required, empty))))
+                .containsExactly("A: version 1 cannot read version 2");
     }
 
     @Test
     void everyRecordAndFieldIsDocumented() throws IOException {
-        for (List<Schema> versions : history().values()) {
-            for (Schema schema : versions) {
-                assertThat(schema.getDoc()).as(schema.getName()).isNotBlank();
-                assertThat(schema.getFields())
-                        .allSatisfy(
-                                f -> assertThat(f.doc()).as(schema + "." + f.name()).isNotBlank());
-            }
+        for (Schema schema : history().schemas()) {
+            assertThat(schema.getDoc()).as(schema.getName()).isNotBlank();
+            assertThat(schema.getFields())
+                    .allSatisfy(f ->
+                            assertThat(f.doc()).as(schema.getName() + "." + f.name()).isNotBlank());
         }
     }
 
@@ -80,8 +90,26 @@ class SchemaHistoryTest {
                                 .isEqualTo(schema));
     }
 
+    private static List<String> incompatibilities(SchemaBundle bundle) {
+        List<String> found = new ArrayList<>();
+        for (Version reader : bundle.versions()) {
+            for (Version writer : bundle.versions()) {
+                if (reader.name().equals(writer.name())
+                        && SchemaCompatibility.checkReaderWriterCompatibility(
+                                                reader.schema(), writer.schema())
+                                        .getType()
+                                != SchemaCompatibility.SchemaCompatibilityType.COMPATIBLE) {
+                    found.add(
+                            "%s: version %d cannot read version %d"
+                                    .formatted(reader.name(), reader.number(), writer.number()));
+                }
+            }
+        }
+        return found;
+    }
+
     /** Returns the current record schemas by name. */
-    private static Map<String, Schema> current() {
+    static Map<String, Schema> current() {
         Map<String, Schema> schemas = new TreeMap<>();
         try (Stream<Path> files = Files.list(Path.of("src/main/avro"))) {
             for (Path file : files.toList()) {
@@ -98,38 +126,7 @@ class SchemaHistoryTest {
         return schemas;
     }
 
-    private static Map<String, List<Schema>> history() throws IOException {
-        Map<String, List<Schema>> versions = new LinkedHashMap<>();
-        for (String file : Files.readAllLines(HISTORY.resolve("index.txt"))) {
-            Schema schema = new Schema.Parser().parse(Files.readString(HISTORY.resolve(file)));
-            versions.computeIfAbsent(schema.getName(), name -> new ArrayList<>()).add(schema);
-        }
-        return versions;
-    }
-
-    private static String pretty(Schema schema) {
-        return SchemaFormatter.getInstance("json/pretty").format(schema);
-    }
-
-    private static void accept() throws IOException {
-        Files.createDirectories(HISTORY);
-        Path index = HISTORY.resolve("index.txt");
-        List<String> files =
-                Files.exists(index)
-                        ? new ArrayList<>(Files.readAllLines(index))
-                        : new ArrayList<>();
-        Files.write(index, files);
-        Map<String, List<Schema>> known = history();
-        for (Map.Entry<String, Schema> entry : current().entrySet()) {
-            List<Schema> versions = known.getOrDefault(entry.getKey(), List.of());
-            if (versions.isEmpty()
-                    || SchemaBundle.idOf(versions.getLast())
-                            != SchemaBundle.idOf(entry.getValue())) {
-                String file = entry.getKey() + "-" + (versions.size() + 1) + ".avsc";
-                Files.writeString(HISTORY.resolve(file), pretty(entry.getValue()) + "\n");
-                files.add(file);
-            }
-        }
-        Files.write(index, files);
+    private static SchemaBundle history() throws IOException {
+        return SchemaBundle.parse(Files.readAllLines(HISTORY));
     }
 }

@@ -85,10 +85,10 @@ class SchemaRegistryIT {
 
     @Test
     void resolvesSchemasForExternalReadersAndFromNewerWriters() throws Exception {
-        SchemaBundle bundle = SchemaBundle.load(SchemaBundle.class);
+        SchemaBundle bundle = SchemaBundle.load();
         SchemaRegistry registry = new SchemaRegistry(url);
         List<Version> before = // the schemas of an earlier software version
-                bundle.versions().stream().filter(version -> version.number() == 1).toList();
+                bundle.versions().stream().limit(bundle.size() / 2).toList();
         assertThat(registry.publish(before)).isEqualTo(before.size());
         assertThat(registry.publish(bundle)).isEqualTo(bundle.size() - before.size());
         assertThat(registry.publish(bundle)).as("again").isZero();

@@ -111,7 +111,7 @@ final class Rebalancer {
     }
 
     void onHeartbeat(Heartbeat heartbeat, long nowMs) {
-        usageByNode.put(heartbeat.node(), new NodeUsage(heartbeat.retainedBytes(), nowMs));
+        usageByNode.put(heartbeat.node(), new NodeUsage(heartbeat.liveBytes(), nowMs));
     }
 
     /**

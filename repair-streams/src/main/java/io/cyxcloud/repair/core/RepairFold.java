@@ -49,10 +49,7 @@ public final class RepairFold {
         return switch (event) {
             case ChunkComplete _, ChunkReleased _ -> null;
             case ChunkDegraded degraded -> {
-                ChunkLayout survey = degraded.layout();
-                if (survey == null) {
-                    yield row;
-                }
+                ChunkLayout layout = degraded.layout();
                 if (degraded.missing().isEmpty()) {
                     yield null;
                 }
@@ -64,13 +61,13 @@ public final class RepairFold {
                         ? RepairRow.of(
                                 degraded.missing(),
                                 degraded.availableCount(),
-                                survey,
+                                layout,
                                 sinceMs,
                                 nowMs)
                         : row.withHealth(
                                 degraded.missing(),
                                 degraded.availableCount(),
-                                survey,
+                                layout,
                                 sinceMs,
                                 nowMs);
             }

@@ -40,7 +40,7 @@ final class TargetFeed implements AutoCloseable {
     private final String name;
 
     private final RecordDecoder<ObjectNotification> decoder =
-            RecordDecoder.lenient(Topics.NOTIFICATIONS);
+            RecordDecoder.lenient(Topics.NOTIFICATIONS).withApicurio();
     private final RestartBackoff backoff;
     private final NotificationSink target;
     private final NotificationDeliverer deliveries;

@@ -3,6 +3,7 @@ package io.cyxcloud.cli.dev;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.engine.log.SpaceReserve;
@@ -46,6 +47,7 @@ public final class DevDirectory implements AutoCloseable {
         try {
             DurableFiles.createDirectories(root);
             releaseReservesIfFull(root);
+            DataFormat.DEV.require(root);
             Path file = root.resolve("lock");
             FileChannel channel =
                     FileChannel.open(

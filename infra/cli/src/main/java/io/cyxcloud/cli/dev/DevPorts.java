@@ -212,14 +212,9 @@ public record DevPorts(
         }
     }
 
-    /** Reads a list of ports, or a single number as earlier versions wrote it. */
     private static List<Integer> read(JsonNode ports, String kind) {
-        JsonNode saved = ports.path(kind);
         List<Integer> read = new ArrayList<>();
-        if (saved.isInt()) {
-            read.add(saved.asInt());
-        }
-        saved.forEach(port -> read.add(port.asInt()));
+        ports.path(kind).forEach(port -> read.add(port.asInt()));
         return read;
     }
 

@@ -13,6 +13,7 @@ import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.PlacementSection;
+import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.logcopy.Archive;
 import io.cyxcloud.server.logcopy.ArchiveDirectory;
 import io.cyxcloud.server.logcopy.LogExport;
@@ -46,7 +47,15 @@ public final class DisasterDrill {
 
     /** Files that survive the disaster: shards, keys, certificates and ports. */
     private static final List<String> SURVIVING_FILES =
-            List.of("nodes", "keys", "pki", "credentials", "dev.yaml", "lock", "logs");
+            List.of(
+                    "nodes",
+                    "keys",
+                    "pki",
+                    "credentials",
+                    "dev.yaml",
+                    DataFormat.DEV.fileName(),
+                    "lock",
+                    "logs");
 
     private final ConfigLoader settings;
     private final Path data;
@@ -126,7 +135,7 @@ public final class DisasterDrill {
                     before.late().count() - lost.size(),
                     DrillReport.differences(before.digests(), digests),
                     salvaged,
-                    disasterMs - before.exported().madeMs(),
+                    disasterMs - before.exported().createdMs(),
                     importedMs,
                     startedMs);
         }
@@ -205,7 +214,7 @@ public final class DisasterDrill {
 
     private static ReplayEnd replayEndAfter(ExportManifest exported) {
         List<AppliedPosition> positions = new ArrayList<>();
-        exported.ends()
+        exported.endOffsets()
                 .forEach((topic, ends) -> {
                     for (int p = 0; p < ends.size(); p++) {
                         positions.add(new AppliedPosition(topic, p, ends.get(p) - 1));

@@ -42,7 +42,7 @@ public final class DrCommand {
             name = "drill",
             description =
                     "On a separate cluster, write objects, export the log, destroy the brokers and"
-                        + " state stores, import the log, and verify every object.",
+                            + " state stores, import the log, and verify every object.",
             footer = {
                 "Exit code: 0 if everything that was exported is recovered, 1 otherwise.",
                 "Examples:",
@@ -61,14 +61,14 @@ public final class DrCommand {
                             paramLabel = "DIR",
                             description =
                                     "New directory for the cluster, kept after the drill. Default:"
-                                        + " a temporary directory.")
+                                            + " a temporary directory.")
                     @Nullable Path keptDirectory,
             @Option(
                             names = "--export",
                             paramLabel = "LOCATION",
                             description =
                                     "Destination of the log export, as in 'log export'. Default: a"
-                                        + " directory next to the cluster.")
+                                            + " directory next to the cluster.")
                     @Nullable String exportLocation,
             @Option(names = "--json", description = "Print the result as JSON.") boolean json,
             @Mixin ConfigOptions config)
@@ -130,7 +130,7 @@ public final class DrCommand {
                                 report.objectBytes(),
                                 report.recordCount(),
                                 report.recoveryPointMs() / 1e3,
-                                report.lateObjectCount() - report.lateObjectsBack(),
+                                report.lateObjectCount() - report.lateRecoveredCount(),
                                 report.lateObjectCount(),
                                 report.recoveryMs() / 1e3,
                                 report.importMs() / 1e3,

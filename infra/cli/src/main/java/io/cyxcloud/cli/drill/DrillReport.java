@@ -13,7 +13,7 @@ import java.util.List;
  * @param recordCount log records that were imported
  * @param wrongObjects keys of objects that were not recovered intact
  * @param lateObjectCount objects written after the last export
- * @param lateObjectsBack how many of those were recovered; expected to be 0
+ * @param lateRecoveredCount how many of those were recovered; expected to be 0
  * @param differences partitions whose rows differ from before the disaster
  * @param salvaged the result of recovery without the log or the export
  * @param recoveryPointMs time from the last export to the disaster; writes in this window are lost
@@ -26,7 +26,7 @@ public record DrillReport(
         long recordCount,
         List<String> wrongObjects,
         int lateObjectCount,
-        int lateObjectsBack,
+        int lateRecoveredCount,
         List<String> differences,
         Salvaged salvaged,
         long recoveryPointMs,

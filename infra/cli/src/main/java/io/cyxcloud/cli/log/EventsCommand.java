@@ -39,14 +39,14 @@ public final class EventsCommand implements Callable<Integer> {
             paramLabel = "T",
             description =
                     "Topic to read, such as object-events. May be repeated. Default: all except"
-                        + " heartbeats and access-log.")
+                            + " heartbeats and access-log.")
     private List<String> topics = new ArrayList<>();
 
     @Option(
             names = "--from",
             description =
                     "Start position: ${COMPLETION-CANDIDATES}. Default: now with --follow,"
-                        + " otherwise beginning.")
+                            + " otherwise beginning.")
     private EventTail.@Nullable From from;
 
     @Option(names = "--follow", description = "Keep printing new events until Ctrl-C.")
@@ -105,7 +105,7 @@ public final class EventsCommand implements Callable<Integer> {
     }
 
     private <T> void drain(KafkaAccess access, Topic<T> topic, EventTail.From start) {
-        EventTail<T> tail = new EventTail<>(access, topic, start);
+        EventTail<T> tail = new EventTail<>(access, topic, start).withApicurio();
         try {
             tail.drain(printer(topic, () -> {}));
         } finally {
@@ -139,7 +139,7 @@ public final class EventsCommand implements Callable<Integer> {
     }
 
     private <T> void run(KafkaAccess access, Topic<T> topic, EventTail.From start) {
-        EventTail<T> tail = new EventTail<>(access, topic, start);
+        EventTail<T> tail = new EventTail<>(access, topic, start).withApicurio();
         tail.run(
                 printer(
                         topic,

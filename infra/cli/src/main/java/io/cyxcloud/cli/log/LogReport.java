@@ -21,7 +21,9 @@ final class LogReport {
                         manifest.number(),
                         manifest.recordCount(),
                         manifest.recordsSoFar(),
-                        manifest.whole() ? "complete as of " + time(manifest) : "more to follow");
+                        manifest.consistent()
+                                ? "complete as of " + time(manifest)
+                                : "more to follow");
     }
 
     /** Formats the progress of an import. */
@@ -52,6 +54,6 @@ final class LogReport {
     }
 
     private static Instant time(ExportManifest manifest) {
-        return Instant.ofEpochMilli(manifest.madeMs());
+        return Instant.ofEpochMilli(manifest.createdMs());
     }
 }

@@ -60,7 +60,7 @@ public final class RebalanceCommand {
             name = "status",
             description =
                     "Show node utilization, the repair and rebalancing throttle, and whether"
-                        + " rebalancing is paused.")
+                            + " rebalancing is paused.")
     int status(
             @Mixin NodeOptions options,
             @Option(names = "--json", description = "Print a JSON object.") boolean json)
@@ -80,7 +80,7 @@ public final class RebalanceCommand {
         try (ClusterView view = new ClusterView(kafka)) {
             heartbeats.drain(entry -> {
                 if (entry.value() instanceof Heartbeat heartbeat) {
-                    usedBytes.put(heartbeat.node(), heartbeat.retainedBytes());
+                    usedBytes.put(heartbeat.node(), heartbeat.liveBytes());
                     throttle.onHeartbeat(heartbeat, entry.timestampMs());
                 }
             });

@@ -65,9 +65,9 @@ public final class ProjectionCommand implements Callable<Integer> {
     /**
      * The lag of the tables for one topic.
      *
-     * @param behind number of records that are not yet applied
+     * @param lag number of records that are not yet applied
      */
-    private record TopicLag(String topic, long behind) {}
+    private record TopicLag(String topic, long lag) {}
 
     @Command(
             name = "reset",

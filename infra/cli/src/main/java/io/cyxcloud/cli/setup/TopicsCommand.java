@@ -25,7 +25,7 @@ public final class TopicsCommand {
             name = "create",
             description =
                     "Create missing topics, and publish this version's schemas for running"
-                        + " processes of earlier versions.")
+                            + " processes of earlier versions.")
     int create(@Mixin ConfigOptions config) throws InterruptedException {
         CyxConfig.Kafka kafka = config.loader().load().kafka();
         try (BrokerLink broker = new BrokerLink(kafka)) {
@@ -81,7 +81,7 @@ public final class TopicsCommand {
      *
      * @param partitionCount 0 if the topic is missing
      */
-    private record TopicRow(String name, int partitionCount, String about) {
+    private record TopicRow(String name, int partitionCount, String description) {
         String text() {
             String partitions =
                     switch (partitionCount) {
@@ -89,7 +89,7 @@ public final class TopicsCommand {
                         case 1 -> "1 partition";
                         default -> partitionCount + " partitions";
                     };
-            return "%-22s %-13s %s".formatted(name, partitions, about);
+            return "%-22s %-13s %s".formatted(name, partitions, description);
         }
     }
 }

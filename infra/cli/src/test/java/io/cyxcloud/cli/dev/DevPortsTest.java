@@ -69,20 +69,13 @@ class DevPortsTest {
     }
 
     @Test
-    void readsLegacySinglePortFormat() throws Exception {
-        Files.writeString(
-                directory.resolve("dev.yaml"),
-                "ports: {gateway: 1, broker: 2, controller: 3, placement: 4, nodes: [5, 6]}");
-        assertThat(DevPorts.read(directory))
-                .contains(
-                        new DevPorts(
-                                List.of(1),
-                                List.of(2),
-                                List.of(3),
-                                List.of(4),
-                                List.of(5, 6),
-                                0,
-                                0));
+    void rejectsDirectoryOfAnEarlierFormat() throws Exception {
+        Path ports = Files.writeString(directory.resolve("dev.yaml"), "ports: {gateway: 1}");
+        assertThatThrownBy(() -> DevDirectory.open(directory))
+                .isInstanceOf(OperatorException.class)
+                .hasMessageContaining("has data format 1");
+        assertThat(directory.toFile().list()).containsExactly("dev.yaml");
+        assertThat(ports).hasContent("ports: {gateway: 1}");
     }
 
     @Test

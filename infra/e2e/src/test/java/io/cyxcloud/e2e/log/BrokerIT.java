@@ -54,18 +54,8 @@ class BrokerIT {
     }
 
     @Test
-    void raisesRecordSizeLimitOfOldTopics() throws Exception {
-        ConfigEntry small = new ConfigEntry(TopicDefinition.RECORD_SIZE, "1048588");
-        try (Admin admin = Admin.create(BrokerLink.access(broker.kafka()).with(Map.of()));
-                BrokerLink link = new BrokerLink(broker.kafka())) {
-            admin.incrementalAlterConfigs(
-                            Map.of(
-                                    OBJECT_EVENTS,
-                                    List.of(new AlterConfigOp(small, AlterConfigOp.OpType.SET))))
-                    .all()
-                    .get();
-            awaitRecordSize(admin, small.value());
-            assertThat(link.createTopics()).isEmpty();
+    void topicsAcceptTheLargestRecord() {
+        try (Admin admin = Admin.create(BrokerLink.access(broker.kafka()).with(Map.of()))) {
             awaitRecordSize(admin, String.valueOf(Topics.RECORD_BYTES_MAX));
         }
     }

@@ -57,7 +57,7 @@ class NewerSchemaIT {
 
     @Test
     void recordsOfNewerSchemasAreReadableButNotFolded() throws Exception {
-        SchemaBundle bundle = SchemaBundle.load(SchemaBundle.class);
+        SchemaBundle bundle = SchemaBundle.load();
         AvroCodec<ChunkEvent> codec =
                 new AvroCodec<>(ChunkEvent.class, "io.cyxcloud.events.avro", bundle);
         LoggedSchemas schemas = new LoggedSchemas(kafka);

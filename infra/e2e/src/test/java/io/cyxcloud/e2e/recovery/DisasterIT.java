@@ -64,7 +64,7 @@ class DisasterIT {
         JsonNode report = Json.MAPPER.readTree(out.toString());
         LOG.info("{}", report);
         assertThat(report.required("objectCount").asInt()).isEqualTo(OBJECTS);
-        assertThat(report.required("lateObjectsBack").asInt())
+        assertThat(report.required("lateRecoveredCount").asInt())
                 .as("objects written after the export")
                 .isZero();
         assertThat(report.required("salvaged").required("objectCount").asInt())

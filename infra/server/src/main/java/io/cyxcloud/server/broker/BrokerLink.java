@@ -101,7 +101,6 @@ public final class BrokerLink implements AutoCloseable {
     /**
      * Creates the missing topics and returns their sorted names once they accept records. Before
      * creating any, waits up to {@code kafka.waitMax} for as many brokers as there are replicas.
-     * Also raises the record size limit of topics that earlier versions created.
      */
     public List<String> createTopics() throws InterruptedException {
         Set<String> created = new TreeSet<>();
@@ -115,7 +114,7 @@ public final class BrokerLink implements AutoCloseable {
     /** Returns false when the attempt should be repeated. Adds to {@code created} beforehand. */
     private boolean tryCreate(Set<String> created) throws InterruptedException, TimeoutException {
         try {
-            RecordSizeUpgrade.raise(admin);
+
             Set<String> missing = missing();
             if (!missing.isEmpty()) {
                 awaitBrokers(config.replicationFactor());

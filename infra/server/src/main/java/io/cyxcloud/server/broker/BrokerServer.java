@@ -4,6 +4,7 @@ import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.process.DirectoryTree;
 
 import kafka.server.KafkaConfig;
@@ -61,6 +62,7 @@ public final class BrokerServer implements AutoCloseable {
             DurableFiles.createDirectories(directory);
             reserve = new BrokerReserve(directory);
             reserve.awaitSpace();
+            DataFormat.BROKER.require(directory);
             DirectoryTree.delete(directory.resolve(FORMAT_STAGING));
             if (!Files.exists(directory.resolve(FORMATTED))) {
                 format(config, directory);

@@ -146,7 +146,9 @@ public final class ClusterApi implements ConsoleApi {
         ObjectNode json = JSON.objectNode();
         ArrayNode topics = json.putArray("topics");
         Topics.ALL.forEach(topic ->
-                topics.addObject().put("name", topic.name()).put("about", topic.description()));
+                topics.addObject()
+                        .put("name", topic.name())
+                        .put("description", topic.description()));
         return json;
     }
 

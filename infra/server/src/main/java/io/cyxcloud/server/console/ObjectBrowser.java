@@ -158,7 +158,7 @@ final class ObjectBrowser {
             case Inline inline ->
                     json.putObject("body")
                             .put("kind", "inline")
-                            .put("sealedBytes", inline.ciphertext().size());
+                            .put("encryptedBytes", inline.ciphertext().size());
             case Streamed streamed -> json.set("body", streams(streamed, streamIndex, chunk));
         }
         return json;

@@ -124,7 +124,7 @@ public final class LogCopy implements AutoCloseable {
 
     /** Throttles catch-up, so that a large backlog does not load the disk. */
     private void throttle(ExportManifest manifest) {
-        if (!manifest.whole()) {
+        if (!manifest.consistent()) {
             try {
                 var _ = awaitClose(STEP_DELAY.toMillis());
             } catch (InterruptedException e) {

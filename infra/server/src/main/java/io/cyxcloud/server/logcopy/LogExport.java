@@ -113,8 +113,8 @@ public final class LogExport implements AutoCloseable {
     }
 
     private void resume(ExportManifest done) {
-        requireSameLog(done.cluster(), cluster);
-        done.ends()
+        requireSameLog(done.logId(), cluster);
+        done.endOffsets()
                 .forEach((topic, ends) -> {
                     for (int p = 0; p < ends.size(); p++) {
                         next.put(new TopicPartition(topic, p), ends.get(p));
@@ -153,7 +153,7 @@ public final class LogExport implements AutoCloseable {
         starts.keySet().retainAll(ends.keySet());
         reader.seek(starts);
         Optional<ExportManifest> manifest = step(ends, nowMs);
-        while (manifest.isPresent() && !manifest.get().whole()) {
+        while (manifest.isPresent() && !manifest.get().consistent()) {
             manifest = step(ends, nowMs);
         }
         return manifest;
@@ -203,7 +203,7 @@ public final class LogExport implements AutoCloseable {
         int count = Math.toIntExact(sizes.getCount());
         ends.forEach(
                 (partition, end) -> next.put(partition, Math.min(end, reader.position(partition))));
-        if (count == 0 && (last == null || last.manifest().whole())) {
+        if (count == 0 && (last == null || last.manifest().consistent())) {
             return Optional.empty();
         }
         return Optional.of(add(file, count, consistent, nowMs));

@@ -2,6 +2,7 @@ package io.cyxcloud.server.logcopy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
@@ -65,7 +66,7 @@ public final class ManifestChain {
     public ExportManifest lastConsistent() throws IOException {
         Link last =
                 last().orElseThrow(() -> new OperatorException("there is no export in " + archive));
-        while (!last.manifest().whole()) {
+        while (!last.manifest().consistent()) {
             if (last.manifest().number() == 1) {
                 throw new OperatorException(archive + ": the first export never completed");
             }
@@ -85,7 +86,7 @@ public final class ManifestChain {
         String previous = "";
         for (long number = 1; number <= last.number(); number++) {
             Link link = read(number);
-            if (!link.manifest().previous().equals(previous)) {
+            if (!link.manifest().previousDigest().equals(previous)) {
                 throw new OperatorException(
                         "%s does not follow the previous manifest: one of them belongs to another export"
                                 .formatted(ExportManifest.manifestName(number)));
@@ -106,20 +107,24 @@ public final class ManifestChain {
                 archive.find(name)
                         .orElseThrow(() -> new OperatorException(name + " is missing: " + archive));
         try {
+            JsonNode json = Json.MAPPER.readTree(content);
+            if (!json.path("format").isInt()) {
+                throw new OperatorException(name + " is damaged: it has no format version");
+            }
+            int format = json.path("format").asInt();
+            if (format != ExportManifest.FORMAT) {
+                throw new OperatorException(
+                        "%s has export format %d, but this version of CyxCloud reads only format %d. No data was changed. Import it with the version that wrote it, and write new exports to an empty location."
+                                .formatted(archive, format, ExportManifest.FORMAT));
+            }
             ExportManifest manifest =
                     Json.MAPPER
                             .reader()
                             .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                            .readValue(content, ExportManifest.class);
-            if (manifest.format() != ExportManifest.FORMAT || manifest.number() != number) {
+                            .treeToValue(json, ExportManifest.class);
+            if (manifest.number() != number) {
                 throw new OperatorException(
-                        "%s has format %d and step %d, expected format %d and step %d"
-                                .formatted(
-                                        name,
-                                        manifest.format(),
-                                        manifest.number(),
-                                        ExportManifest.FORMAT,
-                                        number));
+                        name + " is damaged: it describes step " + manifest.number());
             }
             return new Link(manifest, digest(content));
         } catch (JsonProcessingException e) {

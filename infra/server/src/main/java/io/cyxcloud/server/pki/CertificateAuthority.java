@@ -260,12 +260,6 @@ public final class CertificateAuthority {
                 known.put(each.serial(), each);
             }
         }
-        try (var files = Files.newDirectoryStream(directory, "*-*.crt")) {
-            for (Path file : files) { // Include certificates that predate the issuance record.
-                IssuedCertificate each = describe(PemFiles.readCertificate(file));
-                known.putIfAbsent(each.serial(), each);
-            }
-        }
         Set<BigInteger> revoked = revocations.serials();
         return known.values().stream()
                 .map(each -> each.withRevoked(revoked.contains(each.serial())))

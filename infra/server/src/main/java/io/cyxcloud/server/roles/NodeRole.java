@@ -9,6 +9,7 @@ import io.cyxcloud.server.config.sections.TlsSection;
 import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.logcopy.LogCopy;
 import io.cyxcloud.server.metrics.NodeMeters;
 import io.cyxcloud.server.wiring.MetadataShardSource;
@@ -40,6 +41,7 @@ final class NodeRole {
                 node.dataDirs().isEmpty()
                         ? List.of(node.dataDir())
                         : node.dataDirs().stream().map(Path::of).toList();
+        requireFormat(directories);
         StorageNodeConfig nodeConfig =
                 new StorageNodeConfig(
                         new NodeId(node.id()),
@@ -87,6 +89,19 @@ final class NodeRole {
         } catch (IOException | RuntimeException e) {
             parts.close();
             throw e;
+        }
+    }
+
+    private static void requireFormat(List<Path> directories) throws IOException {
+        for (Path directory : directories) {
+            try {
+                DataFormat.NODE.require(directory);
+            } catch (IOException e) {
+                if (directories.size() == 1) {
+                    throw e;
+                }
+                // The node reports this disk and continues with the others.
+            }
         }
     }
 

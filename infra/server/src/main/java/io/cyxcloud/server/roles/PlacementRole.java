@@ -16,9 +16,11 @@ import io.cyxcloud.server.config.sections.TlsSection;
 import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.metrics.PlacementMeters;
 import io.cyxcloud.server.quarantine.QuarantineScanner;
 
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 
 /** Starts a metadata (placement) instance. */
@@ -92,7 +94,8 @@ final class PlacementRole {
 
     /** Starts the instance and returns once every partition has an owner. */
     static AutoCloseable start(CyxConfig config, ProcessContext context)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
+        DataFormat.PLACEMENT.require(config.placement().dataDir());
         QueryEndpoint endpoint =
                 new QueryEndpoint(config.placement().host(), config.placement().port());
         PlacementConfig placementConfig =

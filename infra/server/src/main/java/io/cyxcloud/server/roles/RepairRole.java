@@ -15,6 +15,7 @@ import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.NetSection;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.metrics.RepairMeters;
 import io.cyxcloud.server.wiring.InterruptedWrites;
 import io.cyxcloud.server.wiring.PlacedChunkDirectory;
@@ -49,6 +50,7 @@ final class RepairRole {
     }
 
     static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
+        DataFormat.REPAIR.require(config.repair().dataDir());
         CloseableStack parts = new CloseableStack();
         try {
             ShardClient nodes = parts.add(NetSection.client(config, context));

@@ -89,7 +89,7 @@ public final class StatusJson {
                 .put("lastHeartbeatMs", node.lastHeartbeatMs())
                 .put("problem", node.problem());
         if (node.info().adminState() != null) {
-            json.put("order", node.info().adminState().kind().name().toLowerCase(Locale.ROOT));
+            json.put("adminState", node.info().adminState().kind().name().toLowerCase(Locale.ROOT));
         }
         Heartbeat heartbeat = node.heartbeat();
         if (heartbeat != null) {
@@ -124,7 +124,7 @@ public final class StatusJson {
             for (ChunkCount level : one.levels()) {
                 levels.addObject()
                         .put("available", level.availableCount())
-                        .put("survives", level.lossesSurvived())
+                        .put("lossesSurvived", level.lossesSurvived())
                         .put("settling", level.settling())
                         .put("chunks", level.chunkCount())
                         .put("bytes", level.dataBytes());

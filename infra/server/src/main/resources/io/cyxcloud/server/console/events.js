@@ -96,7 +96,7 @@ export function events(main) {
   (async () => {
     try {
       const [topics, status, buckets] = await Promise.all([request('topics'), request('status'), request('buckets')]);
-      topics.topics.forEach(one => topic.append(el('option', {value: one.name, title: one.about}, one.name.slice(4))));
+      topics.topics.forEach(one => topic.append(el('option', {value: one.name, title: one.description}, one.name.slice(4))));
       (status.nodes || []).forEach(one => node.append(el('option', {value: one.id}, one.id)));
       buckets.buckets.forEach(one => suggestions.append(el('option', {value: one.name})));
     } catch (failure) {

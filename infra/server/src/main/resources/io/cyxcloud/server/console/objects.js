@@ -124,7 +124,7 @@ export async function object(main, bucket, key, version) {
 
 function storageCard(body, parameters) {
   if (body.kind === 'inline') {
-    return card('Storage', el('p', {}, `Encrypted inline in the log (${number(body.sealedBytes)} bytes): small objects have no shards.`));
+    return card('Storage', el('p', {}, `Encrypted inline in the log (${number(body.encryptedBytes)} bytes): small objects have no shards.`));
   }
   const chunks = el('div', {}, body.chunks.map(shardMap));
   const next = el('button', {type: 'button'}, 'More chunks');

@@ -40,7 +40,7 @@ function nodeTile(node, open) {
   },
   el('span', {class: 'node-name'}, el('i', {class: 'dot', 'aria-hidden': 'true'}), node.id),
   el('span', {class: 'meter'}, el('span', {class: fill > 0.9 ? 'bad' : fill > 0.75 ? 'warn' : '', style: {width: Math.max(fill * 100, 1) + '%'}})),
-  el('span', {class: 'node-detail'}, node.health === 'healthy' && !noHeartbeat ? percent(fill) : node.order || node.health));
+  el('span', {class: 'node-detail'}, node.health === 'healthy' && !noHeartbeat ? percent(fill) : node.adminState || node.health));
 }
 
 function map(nodes, open) {
@@ -60,7 +60,7 @@ function map(nodes, open) {
 function nodeDetail(node, nowMs = Date.now()) {
   if (!node) return null;
   const rows = [
-    ['State', node.health + (node.order ? `, admin state: ${node.order}` : '')],
+    ['State', node.health + (node.adminState ? `, admin state: ${node.adminState}` : '')],
     ['Location', `${node.datacenter}, ${node.rack}`],
     ['Address', node.endpoint],
     ['Used', `${bytes(node.usedBytes)} of ${bytes(node.capacityBytes)}`],
@@ -86,10 +86,10 @@ function histogram(redundancy) {
     return el('div', {class: 'levels'}, el('h3', {}, `${one.name}, ${one.shards} shards`),
       one.levels.map(level => {
         const fullyRedundant = level.available === one.shards;
-        const kind = level.settling ? 'settling' : fullyRedundant ? 'good' : level.survives < 0 ? 'bad'
-          : level.survives === 0 ? 'critical' : 'warn';
-        const meaning = level.settling ? 'writes in flight' : level.survives < 0 ? 'cannot be read'
-          : `survive any ${level.survives} losses`;
+        const kind = level.settling ? 'settling' : fullyRedundant ? 'good' : level.lossesSurvived < 0 ? 'bad'
+          : level.lossesSurvived === 0 ? 'critical' : 'warn';
+        const meaning = level.settling ? 'writes in flight' : level.lossesSurvived < 0 ? 'cannot be read'
+          : `survive any ${level.lossesSurvived} losses`;
         return el('div', {class: 'level ' + kind},
           el('span', {class: 'of'}, `${level.available} of ${one.shards}`),
           el('span', {class: 'bar'}, el('span', {style: {width: Math.max(1, level.chunks / most * 100) + '%'}})),

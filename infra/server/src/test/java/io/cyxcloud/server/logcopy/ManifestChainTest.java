@@ -70,9 +70,22 @@ class ManifestChainTest {
         assertThat(read()).hasSize(3);
         Path manifest = directory.resolve("export").resolve(ExportManifest.manifestName(2));
         Files.writeString(
-                manifest, Files.readString(manifest).replace("\"madeMs\" : 2", "\"madeMs\" : 9"));
+                manifest,
+                Files.readString(manifest).replace("\"createdMs\" : 2", "\"createdMs\" : 9"));
         assertThatThrownBy(this::read)
                 .hasMessageContaining("does not follow the previous manifest");
+    }
+
+    @Test
+    void rejectsAnExportInAnEarlierFormat() throws IOException {
+        Path manifest =
+                Files.createDirectories(directory.resolve("export"))
+                        .resolve(ExportManifest.manifestName(1));
+        Files.writeString(
+                manifest, "{\"format\": 1, \"number\": 1, \"whole\": true, \"ends\": {}}");
+        assertThatThrownBy(chain::last)
+                .isInstanceOf(OperatorException.class)
+                .hasMessageContainingAll("has export format 1", "the version that wrote it");
     }
 
     @Test

@@ -148,10 +148,10 @@ public final class LogImport {
      * with.
      */
     private void pad(ExportManifest last, KafkaProducer<byte[], byte[]> producer) {
-        last.ends()
+        last.endOffsets()
                 .forEach((topic, ends) -> {
                     for (int p = 0; p < ends.size() && Topics.hasReferencedOffsets(topic); p++) {
-                        pad(new TopicPartition(topic, p), ends.get(p), last.madeMs(), producer);
+                        pad(new TopicPartition(topic, p), ends.get(p), last.createdMs(), producer);
                     }
                 });
     }
@@ -227,7 +227,7 @@ public final class LogImport {
         Map<String, Topic<?>> known = new HashMap<>();
         Topics.ALL.forEach(topic -> known.put(topic.name(), topic));
         Map<Topic<?>, Integer> counts = new HashMap<>();
-        last.ends()
+        last.endOffsets()
                 .forEach((name, ends) -> {
                     Topic<?> topic = known.get(name);
                     if (topic == null) {

@@ -33,7 +33,7 @@ final class LogCopies {
                 progress.accept(
                         "inline objects are restored as of %s, from the log copy in %s"
                                 .formatted(
-                                        Instant.ofEpochMilli(copy.last().madeMs()),
+                                        Instant.ofEpochMilli(copy.last().createdMs()),
                                         copy.archive()));
                 return Optional.of(read);
             } catch (IOException | RuntimeException e) {
@@ -42,7 +42,7 @@ final class LogCopies {
         }
         progress.accept(
                 "no copy of the log found (node.logCopyMax): objects up to ingest.inlineSizeMax"
-                    + " exist only in the log and cannot be restored");
+                        + " exist only in the log and cannot be restored");
         return Optional.empty();
     }
 
@@ -57,7 +57,7 @@ final class LogCopies {
                 progress.accept("skipped: " + e.getMessage());
             }
         }
-        copies.sort(Comparator.comparingLong((Copy copy) -> copy.last().madeMs()).reversed());
+        copies.sort(Comparator.comparingLong((Copy copy) -> copy.last().createdMs()).reversed());
         return copies;
     }
 

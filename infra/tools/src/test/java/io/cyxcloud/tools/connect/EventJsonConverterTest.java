@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
@@ -15,6 +16,8 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.errors.DataException;
@@ -23,6 +26,7 @@ import org.junit.jupiter.api.Test;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Properties;
 import java.util.ServiceLoader;
@@ -56,15 +60,26 @@ class EventJsonConverterTest {
                 AvroCodec.forEvents(PlacementEvent.class)
                         .encode(new ShardRedirected(shard, new NodeId("a"), new NodeId("b"), 5));
 
-        SchemaAndValue value = converter.toConnectData(topic, record);
+        Headers marker = RecordMarker.of(topic, record);
+        SchemaAndValue value = converter.toConnectData(topic, marker, record);
 
         assertThat(value.schema()).isEqualTo(Schema.STRING_SCHEMA);
         JsonNode json = Json.MAPPER.readTree((String) value.value());
         assertThat(json.required("type").asText()).isEqualTo("ShardRedirected");
         assertThat(json.required("to").asText()).isEqualTo("b");
-        assertThatThrownBy(() -> converter.toConnectData("orders", record))
+        assertThatThrownBy(() -> converter.toConnectData("orders", marker, record))
                 .isInstanceOf(DataException.class);
-        assertThatThrownBy(() -> converter.toConnectData(topic, new byte[3]))
-                .isInstanceOf(DataException.class);
+        byte[] unknown = {0, 0, 0, 0, 7};
+        assertThatThrownBy(() ->
+                        converter.toConnectData(topic, RecordMarker.of(topic, unknown), unknown))
+                .isInstanceOf(DataException.class)
+                .hasMessageContaining("upgrade this plugin");
+        for (byte[] foreign : Arrays.asList(null, new byte[0], new byte[3], unknown, record)) {
+            assertThat(converter.toConnectData(topic, new RecordHeaders(), foreign))
+                    .isEqualTo(SchemaAndValue.NULL);
+        }
+        byte[] padding = {};
+        assertThat(converter.toConnectData(topic, RecordMarker.of(topic, padding), padding))
+                .isEqualTo(SchemaAndValue.NULL);
     }
 }

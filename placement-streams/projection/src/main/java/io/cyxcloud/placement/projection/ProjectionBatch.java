@@ -39,8 +39,8 @@ record ProjectionBatch(RowChanges changes, Map<TopicPartition, OffsetAdvance> st
                         topic.name(),
                         new SourceDecoder(
                                 source,
-                                RecordDecoder.strict(
-                                        topic, () -> partitionCounts.applyAsInt(topic))));
+                                RecordDecoder.strict(topic, () -> partitionCounts.applyAsInt(topic))
+                                        .withApicurio()));
             }
         }
 

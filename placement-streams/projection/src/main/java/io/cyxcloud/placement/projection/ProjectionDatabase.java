@@ -5,6 +5,7 @@ import io.cyxcloud.placement.projection.core.Tables;
 
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
+import org.flywaydb.core.api.exception.FlywayValidateException;
 
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -86,6 +87,12 @@ final class ProjectionDatabase {
                     .baselineVersion("0")
                     .load()
                     .migrate();
+        } catch (FlywayValidateException e) {
+            throw new ProjectionException(
+                    "another version of CyxCloud created the tables, in a different format. No data"
+                        + " was changed. Point projection.jdbcUrl at an empty database or schema,"
+                        + " where the tables are rebuilt from the log",
+                    e);
         } catch (FlywayException e) {
             for (Throwable cause = e; cause != null; cause = cause.getCause()) {
                 if (cause instanceof SQLException failure) {

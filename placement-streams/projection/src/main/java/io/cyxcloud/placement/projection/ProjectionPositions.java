@@ -79,9 +79,9 @@ final class ProjectionPositions {
             throws SQLException {
         try (PreparedStatement statement =
                 database.prepareStatement(
-                        "update projection_positions set next_offset = ?,"
-                                + " read_until = coalesce(to_timestamp(? / 1000.0), read_until)"
-                                + " where topic = ? and log_partition = ? and next_offset = ?")) {
+                        "update projection_positions set next_offset = ?, last_record_at ="
+                            + " coalesce(to_timestamp(? / 1000.0), last_record_at) where topic = ?"
+                            + " and log_partition = ? and next_offset = ?")) {
             for (Map.Entry<TopicPartition, OffsetAdvance> entry : steps.entrySet()) {
                 OffsetAdvance step = entry.getValue();
                 statement.setLong(1, step.to());

@@ -8,6 +8,7 @@ import io.cyxcloud.events.chunk.ChunkEvent.ChunkDegraded;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkLost;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkReleased;
 import io.cyxcloud.events.chunk.ChunkEvent.QuorumSatisfied;
+import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
@@ -155,7 +156,13 @@ final class RandomLog {
             case 2 -> add(Topics.CHUNK_EVENTS, partition, new QuorumSatisfied(chunk, 5));
             case 3 -> add(Topics.CHUNK_EVENTS, partition, new ChunkComplete(chunk));
             case 4 -> {
-                add(Topics.CHUNK_EVENTS, partition, new ChunkDegraded(chunk, List.of(1, 2, 3), 3));
+                ChunkLayout layout =
+                        new ChunkLayout(
+                                "COMPACT", RedundancyScheme.RS_4_2, 1, List.of(), List.of());
+                add(
+                        Topics.CHUNK_EVENTS,
+                        partition,
+                        new ChunkDegraded(chunk, List.of(1, 2, 3), 3, layout));
                 add(Topics.CHUNK_EVENTS, partition, new ChunkLost(chunk, 3));
             }
             case 5 -> add(Topics.CHUNK_EVENTS, partition, new ChunkReleased(chunk));

@@ -225,7 +225,7 @@ public final class IdentityTables {
     public void recordDecision(long offset, CommandId command, IdentityReply reply) {
         Bytes key = IdentityKeys.decided(command);
         if (rows.find(DECIDED, key) == null) {
-            rows.put(DECIDED, key, DecisionRow.of(reply));
+            rows.put(DECIDED, key, new DecisionRow(reply));
             rows.mark(IdentityKeys.decidedAt(offset, command));
         }
         List<Bytes> expired = new ArrayList<>();

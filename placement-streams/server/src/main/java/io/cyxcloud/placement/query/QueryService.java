@@ -36,7 +36,6 @@ import io.cyxcloud.events.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.events.query.MetadataResponse.ChunksResponse;
 import io.cyxcloud.events.query.MetadataResponse.DigestResponse;
 import io.cyxcloud.events.query.MetadataResponse.EntitiesResponse;
-import io.cyxcloud.events.query.MetadataResponse.EntityOutcomeResponse;
 import io.cyxcloud.events.query.MetadataResponse.IdentityOutcomeResponse;
 import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
 import io.cyxcloud.events.query.MetadataResponse.ObjectCountsResponse;
@@ -306,11 +305,7 @@ public final class QueryService implements MetadataRoute {
                 view.open()
                         .outcome(find.offset(), find.commandId())
                         .orElseGet(() -> view.findReply(find.commandId()));
-        return switch (reply) {
-            case null -> outcomeUnknown(find.offset());
-            case IdentityReply.LegacyReply closed -> new IdentityOutcomeResponse(closed);
-            case IdentityReply.EntityDone done -> new EntityOutcomeResponse(done);
-        };
+        return reply == null ? outcomeUnknown(find.offset()) : new IdentityOutcomeResponse(reply);
     }
 
     private MetadataResponse executeObjectQuery(

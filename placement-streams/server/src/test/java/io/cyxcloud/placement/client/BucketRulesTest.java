@@ -160,8 +160,8 @@ class BucketRulesTest {
         return requireNonNull(written.name());
     }
 
-    private static SetBucketVersioning versioning(BucketVersioning wanted) {
-        return new SetBucketVersioning(command(), "b", wanted, 1, null);
+    private SetBucketVersioning versioning(BucketVersioning wanted) {
+        return new SetBucketVersioning(command(), "b", wanted, 1, bucket);
     }
 
     private static CommandId command() {

@@ -201,7 +201,7 @@ class NodeFailureModelTest {
             if (available == SCHEME.totalShards()) {
                 return List.of(new ChunkComplete(id));
             }
-            ChunkDegraded degraded = new ChunkDegraded(id, missing, available);
+            ChunkDegraded degraded = Given.degraded(id, missing, available);
             return available < SCHEME.readQuorum()
                     ? List.of(degraded, new ChunkLost(id, available))
                     : List.of(degraded);
@@ -314,7 +314,7 @@ class NodeFailureModelTest {
     /** Strips the chunk layout, whose holders differ from event to event. */
     private static ChunkEvent withoutLayout(ChunkEvent event) {
         return switch (event) {
-            case ChunkDegraded degraded -> degraded.withoutLayout();
+            case ChunkDegraded degraded -> Given.withoutLayout(degraded);
             case ShardsDraining drainEvent ->
                     new ShardsDraining(
                             drainEvent.chunk(),

@@ -595,11 +595,13 @@ class PlacementTopologyTest {
         driver.advanceWallClockTime(Duration.ofMillis(250));
         assertThat(read(Topics.CHUNK_EVENTS))
                 .extracting(event ->
-                        event instanceof ChunkDegraded degraded ? degraded.withoutLayout() : event)
+                        event instanceof ChunkDegraded degraded
+                                ? Given.withoutLayout(degraded)
+                                : event)
                 .containsExactly(
                         new QuorumSatisfied(chunk, 5),
                         new ChunkComplete(chunk),
-                        new ChunkDegraded(chunk, List.of(0, 1), 4),
+                        Given.degraded(chunk, List.of(0, 1), 4),
                         new ChunkComplete(chunk));
     }
 

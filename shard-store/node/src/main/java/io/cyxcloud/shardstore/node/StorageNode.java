@@ -231,7 +231,7 @@ public final class StorageNode implements AutoCloseable {
                 listener.requestsInFlight(),
                 start.startedMs(),
                 sequence,
-                // Older readers predate the separate failure reason and only know this field.
+                // A failed node is degraded too: membership decides on this field.
                 switch (health) {
                     case EngineHealth.Healthy() -> "";
                     case EngineHealth.Degraded(String reason) -> reason;

@@ -13,34 +13,34 @@ import java.util.TreeMap;
  *
  * @param format the format version of the manifest and its file
  * @param number the step number, contiguous from 1
- * @param previous the BLAKE3 of the previous manifest in hex; empty for the first
- * @param madeMs when the end offsets were taken, in Unix ms
- * @param cluster the id of the exported Kafka cluster
- * @param whole whether the export is causally consistent at this step; an import stops after the
- *     last such step
+ * @param previousDigest the BLAKE3 of the previous manifest in hex; empty for the first
+ * @param createdMs when the end offsets were taken, in Unix ms
+ * @param logId the id of the exported Kafka cluster, and its generation unless that is 0
+ * @param consistent whether the export is causally consistent at this step; an import stops after
+ *     the last such step
  * @param file the name of the records file
  * @param blake3 the BLAKE3 of the records file in hex
  * @param recordCount the number of records in the file
  * @param recordsBefore the number of records in earlier files
- * @param ends the first unexported offset of each partition, by topic
+ * @param endOffsets the first unexported offset of each partition, by topic
  */
 public record ExportManifest(
         int format,
         long number,
-        String previous,
-        long madeMs,
-        String cluster,
-        boolean whole,
+        String previousDigest,
+        long createdMs,
+        String logId,
+        boolean consistent,
         String file,
         String blake3,
         long recordCount,
         long recordsBefore,
-        Map<String, List<Long>> ends) {
-    /** The format that this version writes, and the newest that it reads. */
-    public static final int FORMAT = 1;
+        Map<String, List<Long>> endOffsets) {
+    /** The format that this version writes and reads. */
+    public static final int FORMAT = 2;
 
     public ExportManifest {
-        ends = new TreeMap<>(ends);
+        endOffsets = new TreeMap<>(endOffsets);
     }
 
     /** Returns the file name of a step's manifest. */

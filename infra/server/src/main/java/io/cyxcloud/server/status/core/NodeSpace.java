@@ -44,7 +44,7 @@ public record NodeSpace(List<Heartbeat> heartbeats) {
 
     /** Bytes of shards that have not been deleted. */
     public long liveBytes() {
-        return heartbeats.stream().mapToLong(Heartbeat::retainedBytes).sum();
+        return heartbeats.stream().mapToLong(Heartbeat::liveBytes).sum();
     }
 
     public long fullCount() {
@@ -59,8 +59,7 @@ public record NodeSpace(List<Heartbeat> heartbeats) {
         long count =
                 heartbeats.stream()
                         .filter(heartbeat ->
-                                heartbeat.retainedBytes()
-                                        >= heartbeat.usableBytes() / 100.0 * percent)
+                                heartbeat.liveBytes() >= heartbeat.usableBytes() / 100.0 * percent)
                         .count();
         return count * PRESSURE_DIVISOR > heartbeats.size();
     }

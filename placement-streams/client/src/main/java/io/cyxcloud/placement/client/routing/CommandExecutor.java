@@ -11,7 +11,7 @@ import io.cyxcloud.events.query.MetadataQuery.FindBucketOutcome;
 import io.cyxcloud.events.query.MetadataQuery.FindIdentityOutcome;
 import io.cyxcloud.events.query.MetadataQuery.FindObjectOutcome;
 import io.cyxcloud.events.query.MetadataResponse.BucketOutcomeResponse;
-import io.cyxcloud.events.query.MetadataResponse.IdentityCommandResponse;
+import io.cyxcloud.events.query.MetadataResponse.IdentityOutcomeResponse;
 import io.cyxcloud.events.query.MetadataResponse.ObjectOutcomeResponse;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.topic.RecordKeys;
@@ -66,7 +66,7 @@ public final class CommandExecutor {
                         deadline);
         return client.query(
                         new FindIdentityOutcome(at.offset(), command.commandId()),
-                        IdentityCommandResponse.class,
+                        IdentityOutcomeResponse.class,
                         deadline)
                 .reply();
     }

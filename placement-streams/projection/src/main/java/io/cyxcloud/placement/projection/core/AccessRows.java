@@ -18,7 +18,7 @@ final class AccessRows {
                 Tables.KEY.is(request.key()),
                 Tables.STATUS.is(request.status()),
                 Tables.ERROR_CODE.is(request.errorCode()),
-                Tables.CUT_OFF.is(request.responseIncomplete()),
+                Tables.RESPONSE_INCOMPLETE.is(request.responseIncomplete()),
                 Tables.DURATION_US.is(request.durationUs()),
                 Tables.BYTES_IN.is(request.bytesIn()),
                 Tables.BYTES_OUT.is(request.bytesOut()),

@@ -54,16 +54,16 @@ final class ChunkRows {
                                     Tables.EVENT.is("redirected"),
                                     Tables.FROM_NODE.is(redirected.from().value()),
                                     Tables.TO_NODE.is(redirected.to().value())));
-            case ShardMoveRequested ordered ->
+            case ShardMoveRequested requested ->
                     out.put(
                             Tables.SHARD_MOVES,
                             Cells.of(
-                                    ordered.shard(),
+                                    requested.shard(),
                                     at,
-                                    Tables.EVENT.is("ordered"),
-                                    Tables.FROM_NODE.is(ordered.from().value()),
-                                    Tables.TO_NODE.is(ordered.to().value()),
-                                    Tables.REASON.is(ordered.reason())));
+                                    Tables.EVENT.is("requested"),
+                                    Tables.FROM_NODE.is(requested.from().value()),
+                                    Tables.TO_NODE.is(requested.to().value()),
+                                    Tables.REASON.is(requested.reason())));
         }
     }
 
@@ -102,7 +102,7 @@ final class ChunkRows {
                     case ChunkReleased _ -> health("released", null, null, at);
                     case ChunkLost _ -> new Cell[] {Tables.HEALTH.is("lost")};
                     case ShardsDraining leaving ->
-                            new Cell[] {Tables.SHARDS_LEAVING.is(leaving.draining().size())};
+                            new Cell[] {Tables.SHARDS_DRAINING.is(leaving.draining().size())};
                 };
         out.merge(Tables.CHUNKS, Cells.of(event.chunk(), healthCells));
     }
@@ -118,9 +118,9 @@ final class ChunkRows {
             RecordCoordinates at) {
         return new Cell[] {
             Tables.HEALTH.is(health),
-            Tables.SHARDS_LEFT.is(available),
+            Tables.SHARDS_AVAILABLE.is(available),
             Tables.SHARDS_MISSING.is(missing),
-            Tables.SHARDS_LEAVING.is(0),
+            Tables.SHARDS_DRAINING.is(0),
             Tables.HEALTH_AT.is(at.timeMs())
         };
     }

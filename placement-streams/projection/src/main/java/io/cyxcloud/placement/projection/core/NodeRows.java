@@ -41,7 +41,7 @@ final class NodeRows {
                     Tables.RACK.is(node.location().rack()),
                     Tables.ADDRESS.is(node.endpoint().host() + ":" + node.endpoint().port()),
                     Tables.HEALTH.is(lower(node.health())),
-                    Tables.ORDERED.is(order == null ? null : lower(order.kind())),
+                    Tables.ADMIN_STATE.is(order == null ? null : lower(order.kind())),
                     Tables.CAPACITY_BYTES.is(node.capacityBytes()));
         }
     }
@@ -51,9 +51,9 @@ final class NodeRows {
                 Tables.NODES,
                 Tables.NODE.is(heartbeat.node().value()),
                 Tables.USED_BYTES.is(heartbeat.usedBytes()),
-                Tables.KEPT_BYTES.is(heartbeat.retainedBytes()),
+                Tables.LIVE_BYTES.is(heartbeat.liveBytes()),
                 Tables.SOFTWARE.is(heartbeat.softwareVersion()),
-                Tables.HEARD_AT.is(at.timeMs()));
+                Tables.LAST_HEARTBEAT_AT.is(at.timeMs()));
     }
 
     static void write(NodeEvent event, RecordCoordinates at, RowChanges out) {

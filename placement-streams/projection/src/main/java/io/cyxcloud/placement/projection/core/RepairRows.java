@@ -19,7 +19,7 @@ final class RepairRows {
             case RepairScheduled scheduled -> {
                 for (ShardTarget target : scheduled.targets()) {
                     out.put(
-                            Tables.REPAIR_ORDERS,
+                            Tables.REPAIR_COMMANDS,
                             Cells.of(
                                     new ShardId(scheduled.shard().chunk(), target.index()),
                                     at,

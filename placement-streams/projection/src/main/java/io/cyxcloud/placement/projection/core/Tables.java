@@ -19,12 +19,12 @@ public final class Tables {
     static final Column<String> RACK = Column.text("rack");
     static final Column<String> ADDRESS = Column.text("address");
     static final Column<String> HEALTH = Column.text("health");
-    static final Column<String> ORDERED = Column.text("ordered");
+    static final Column<String> ADMIN_STATE = Column.text("admin_state");
     static final Column<Long> CAPACITY_BYTES = Column.bigint("capacity_bytes");
     static final Column<Long> USED_BYTES = Column.bigint("used_bytes");
-    static final Column<Long> KEPT_BYTES = Column.bigint("kept_bytes");
+    static final Column<Long> LIVE_BYTES = Column.bigint("live_bytes");
     static final Column<String> SOFTWARE = Column.text("software");
-    static final Column<Long> HEARD_AT = Column.time("heard_at");
+    static final Column<Long> LAST_HEARTBEAT_AT = Column.time("last_heartbeat_at");
     static final Column<String> EVENT = Column.text("event");
 
     static final Column<String> OWNER_ID = Column.text("owner_id");
@@ -63,9 +63,9 @@ public final class Tables {
     static final Column<Integer> PARITY_SHARDS = Column.integer("parity_shards");
     static final Column<Long> SHARD_SIZE_BYTES = Column.bigint("shard_size_bytes");
     static final Column<Long> PLACED_AT = Column.time("placed_at");
-    static final Column<Integer> SHARDS_LEFT = Column.integer("shards_left");
+    static final Column<Integer> SHARDS_AVAILABLE = Column.integer("shards_available");
     static final Column<Integer> SHARDS_MISSING = Column.integer("shards_missing");
-    static final Column<Integer> SHARDS_LEAVING = Column.integer("shards_leaving");
+    static final Column<Integer> SHARDS_DRAINING = Column.integer("shards_draining");
     static final Column<Long> HEALTH_AT = Column.time("health_at");
     static final Column<Long> STORED_AT = Column.time("stored_at");
 
@@ -89,7 +89,7 @@ public final class Tables {
     static final Column<String> BUCKET = Column.text("bucket");
     static final Column<Integer> STATUS = Column.integer("status");
     static final Column<String> ERROR_CODE = Column.text("error_code");
-    static final Column<Boolean> CUT_OFF = Column.bool("cut_off");
+    static final Column<Boolean> RESPONSE_INCOMPLETE = Column.bool("response_incomplete");
     static final Column<Long> DURATION_US = Column.bigint("duration_us");
     static final Column<Long> BYTES_IN = Column.bigint("bytes_in");
     static final Column<Long> BYTES_OUT = Column.bigint("bytes_out");
@@ -106,12 +106,12 @@ public final class Tables {
                     RACK,
                     ADDRESS,
                     HEALTH,
-                    ORDERED,
+                    ADMIN_STATE,
                     CAPACITY_BYTES,
                     USED_BYTES,
-                    KEPT_BYTES,
+                    LIVE_BYTES,
                     SOFTWARE,
-                    HEARD_AT);
+                    LAST_HEARTBEAT_AT);
     public static final Table NODE_EVENTS = eventTable("node_events", NODE, EVENT, REASON);
     public static final Table USERS =
             table("users", List.of(OWNER_ID), NAME, CREATED_AT, DELETED_AT);
@@ -160,9 +160,9 @@ public final class Tables {
                     SHARD_SIZE_BYTES,
                     PLACED_AT,
                     HEALTH,
-                    SHARDS_LEFT,
+                    SHARDS_AVAILABLE,
                     SHARDS_MISSING,
-                    SHARDS_LEAVING,
+                    SHARDS_DRAINING,
                     HEALTH_AT);
     public static final Table SHARDS =
             table(
@@ -190,9 +190,9 @@ public final class Tables {
                     TO_NODE,
                     EVENT,
                     REASON);
-    public static final Table REPAIR_ORDERS =
+    public static final Table REPAIR_COMMANDS =
             table(
-                    "repair_orders",
+                    "repair_commands",
                     List.of(LOG_PARTITION, LOG_OFFSET, SHARD_INDEX),
                     AT,
                     STREAM_ID,
@@ -232,7 +232,7 @@ public final class Tables {
                     KEY,
                     STATUS,
                     ERROR_CODE,
-                    CUT_OFF,
+                    RESPONSE_INCOMPLETE,
                     DURATION_US,
                     BYTES_IN,
                     BYTES_OUT,
@@ -254,7 +254,7 @@ public final class Tables {
                     SHARDS,
                     SHARD_LOSSES,
                     SHARD_MOVES,
-                    REPAIR_ORDERS,
+                    REPAIR_COMMANDS,
                     REPAIRS,
                     USAGE_LINES,
                     USAGE_CLOSINGS,

@@ -6,12 +6,12 @@ create table projection_positions (
     topic_id text not null,
     log_partition integer not null,
     next_offset bigint not null,
-    read_until timestamptz,
+    last_record_at timestamptz,
     primary key (topic, log_partition)
 );
-comment on table projection_positions is 'how far the log is folded into these tables';
-comment on column projection_positions.topic_id is 'of a topic that was made anew, another';
-comment on column projection_positions.read_until is 'timestamp of the last record that was folded';
+comment on table projection_positions is 'The consumed offset of each log partition';
+comment on column projection_positions.topic_id is 'Kafka topic id; changes when the topic is recreated';
+comment on column projection_positions.last_record_at is 'Timestamp of the last applied record';
 
 create table nodes (
     node text primary key,
@@ -19,16 +19,16 @@ create table nodes (
     rack text,
     address text,
     health text,
-    ordered text,
+    admin_state text,
     capacity_bytes bigint,
     used_bytes bigint,
-    kept_bytes bigint,
+    live_bytes bigint,
     software text,
-    heard_at timestamptz
+    last_heartbeat_at timestamptz
 );
 comment on column nodes.health is 'healthy, degraded, suspected, failed, draining, offline, maintenance';
-comment on column nodes.ordered is 'what an operator ordered: drain, offline, maintenance, removed';
-comment on column nodes.kept_bytes is 'of used_bytes, those of shards that were not deleted';
+comment on column nodes.admin_state is 'Set by an operator: drain, offline, maintenance, removed';
+comment on column nodes.live_bytes is 'The part of used_bytes that belongs to undeleted shards';
 
 create table node_events (
     log_partition integer,
@@ -57,7 +57,7 @@ create table buckets (
     created_at timestamptz,
     deleted_at timestamptz
 );
-comment on table buckets is 'deleted ones, too: a name may be there several times';
+comment on table buckets is 'Includes deleted buckets, so a name may occur several times';
 
 create table objects (
     object_id uuid,
@@ -80,19 +80,19 @@ create table objects (
     primary key (object_id, sequence)
 );
 create index objects_by_key on objects (bucket_id, key);
-comment on table objects is 'every version that there is, and delete markers';
-comment on column objects.object_id is 'of a bucket and a key: the same for all versions';
-comment on column objects.sequence is 'orders the versions of a key, the highest is the newest';
-comment on column objects.version_id is 'as S3 has it';
-comment on column objects.owner_id is 'null: the owner of the bucket';
-comment on column objects.streams is 'whose chunks have its bytes; none of small objects, which are in the log';
+comment on table objects is 'All object versions and delete markers';
+comment on column objects.object_id is 'Derived from bucket and key; the same for all versions';
+comment on column objects.sequence is 'Orders the versions of a key; the highest is the newest';
+comment on column objects.version_id is 'The S3 version id';
+comment on column objects.owner_id is 'Null if the bucket owner owns the object';
+comment on column objects.streams is 'The streams that hold the data; empty for small objects, which are stored in the log';
 
 create view current_objects as
     select o.* from objects o
     where not o.delete_marker
       and not exists (
           select from objects newer where newer.object_id = o.object_id and newer.sequence > o.sequence);
-comment on view current_objects is 'what a listing shows: the newest version of each key, if it is no delete marker';
+comment on view current_objects is 'The newest version of each key, unless it is a delete marker';
 
 create table uploads (
     upload_id uuid primary key,
@@ -101,7 +101,7 @@ create table uploads (
     storage_class text,
     started_at timestamptz
 );
-comment on table uploads is 'multipart uploads that are neither completed nor aborted';
+comment on table uploads is 'Multipart uploads that are neither completed nor aborted';
 
 create table upload_parts (
     upload_id uuid,
@@ -121,16 +121,16 @@ create table chunks (
     shard_size_bytes bigint,
     placed_at timestamptz,
     health text,
-    shards_left integer,
+    shards_available integer,
     shards_missing integer,
-    shards_leaving integer,
+    shards_draining integer,
     health_at timestamptz,
     primary key (stream_id, chunk_index)
 );
-comment on column chunks.size_bytes is 'sealed bytes, before they are cut into shards';
+comment on column chunks.size_bytes is 'Encrypted size before erasure coding';
 comment on column chunks.health is 'null until the write quorum; writing, complete, degraded, lost, below quorum, released';
-comment on column chunks.shards_left is 'null when all are';
-comment on column chunks.health_at is 'since when health is so';
+comment on column chunks.shards_available is 'Null if all shards are available';
+comment on column chunks.health_at is 'When health last changed';
 
 create table shards (
     stream_id uuid,
@@ -141,7 +141,7 @@ create table shards (
     stored_at timestamptz,
     primary key (stream_id, chunk_index, shard_index, node)
 );
-comment on table shards is 'copies that a node acknowledged and neither lost nor deleted since, as far as the log knows; also those of failed nodes';
+comment on table shards is 'Acknowledged shard copies that were not reported lost or deleted; includes those on failed nodes';
 
 create table shard_losses (
     log_partition integer,
@@ -171,9 +171,9 @@ create table shard_moves (
     reason text,
     primary key (log_partition, log_offset)
 );
-comment on column shard_moves.event is 'redirected: a push failed and went elsewhere; ordered: to balance nodes';
+comment on column shard_moves.event is 'redirected: a write failed over to another node; requested: a move for rebalancing';
 
-create table repair_orders (
+create table repair_commands (
     log_partition integer,
     log_offset bigint,
     shard_index integer,
@@ -185,7 +185,7 @@ create table repair_orders (
     reason text,
     primary key (log_partition, log_offset, shard_index)
 );
-create index repair_orders_by_shard on repair_orders (stream_id, chunk_index, shard_index);
+create index repair_commands_by_shard on repair_commands (stream_id, chunk_index, shard_index);
 
 create table repairs (
     log_partition integer,
@@ -202,5 +202,60 @@ create table repairs (
     reason text,
     primary key (log_partition, log_offset)
 );
-comment on table repairs is 'how orders to rebuild or copy a shard ended';
+comment on table repairs is 'Outcomes of commands to rebuild or copy a shard';
 comment on column repairs.outcome is 'done, failed, cancelled';
+
+create table usage_lines (
+    statement uuid,
+    kind text,
+    account text collate "C",
+    day text,
+    byte_hours bigint,
+    requests bigint,
+    egress_bytes bigint,
+    primary key (statement, kind, account)
+);
+comment on table usage_lines is 'All statement lines, including those of unfinished statements; query the usage view instead';
+
+create table usage_closings (
+    log_partition integer,
+    log_offset bigint,
+    at timestamptz,
+    day text,
+    statement uuid,
+    primary key (log_partition, log_offset)
+);
+
+create view usage as
+select l.day::date as day, l.kind, l.account, l.byte_hours, l.requests, l.egress_bytes
+from usage_lines l
+join (
+    select distinct on (day) day, statement from usage_closings order by day, log_offset
+) closed using (day, statement);
+comment on view usage is 'Usage of tenants (by owner_id) and nodes on closed days';
+
+create table access_log (
+    log_partition integer,
+    log_offset bigint,
+    at timestamptz,
+    request_id text,
+    operation text,
+    bucket text,
+    key text,
+    status integer,
+    error_code text,
+    response_incomplete boolean,
+    duration_us bigint,
+    bytes_in bigint,
+    bytes_out bigint,
+    requester text,
+    access_key text,
+    source_address text,
+    user_agent text,
+    primary key (log_partition, log_offset)
+);
+create index access_log_by_time on access_log using brin (at);
+comment on table access_log is 'Gateway requests, retained for projection.accessLogKept; absent text values are empty';
+comment on column access_log.operation is 'Such as put_object; empty if the request was rejected before it was routed';
+comment on column access_log.response_incomplete is 'Whether the client received only part of the response';
+comment on column access_log.requester is 'owner_id of the signer';

@@ -79,7 +79,6 @@ public final class BucketDecider {
             return Decision.reply(new BucketDone(row));
         }
         if (command instanceof ForExistingBucket targeted
-                && targeted.bucket() != null
                 && !targeted.bucket().equals(row.bucket())) {
             return rejected(
                     Rejection.NO_SUCH_BUCKET, command.name() + " now refers to a different bucket");

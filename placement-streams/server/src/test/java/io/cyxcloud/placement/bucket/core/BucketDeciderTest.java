@@ -184,7 +184,7 @@ class BucketDeciderTest {
                                         "b",
                                         BucketVersioning.ENABLED,
                                         400,
-                                        null)))
+                                        Given.BUCKET)))
                 .isInstanceOf(BucketDone.class);
     }
 

@@ -83,7 +83,9 @@ class ChunkFoldTest {
     private static List<ChunkEvent> withoutLayouts(List<ChunkEvent> events) {
         return events.stream()
                 .map(event ->
-                        event instanceof ChunkDegraded degraded ? degraded.withoutLayout() : event)
+                        event instanceof ChunkDegraded degraded
+                                ? Given.withoutLayout(degraded)
+                                : event)
                 .toList();
     }
 
@@ -102,13 +104,13 @@ class ChunkFoldTest {
         assertThat(when(stored(4, 4))).containsExactly(new QuorumSatisfied(CHUNK, 5));
         assertThat(when(stored(5, 5))).containsExactly(new ChunkComplete(CHUNK));
         assertThat(when(stored(5, 5))).as("twice").isEmpty();
-        assertThat(when(missing(0, 0))).containsExactly(new ChunkDegraded(CHUNK, List.of(0), 5));
-        assertThat(when(missing(1, 1))).containsExactly(new ChunkDegraded(CHUNK, List.of(0, 1), 4));
+        assertThat(when(missing(0, 0))).containsExactly(Given.degraded(CHUNK, List.of(0), 5));
+        assertThat(when(missing(1, 1))).containsExactly(Given.degraded(CHUNK, List.of(0, 1), 4));
         assertThat(when(missing(2, 2)))
                 .containsExactly(
-                        new ChunkDegraded(CHUNK, List.of(0, 1, 2), 3), new ChunkLost(CHUNK, 3));
-        assertThat(when(stored(0, 9))).containsExactly(new ChunkDegraded(CHUNK, List.of(1, 2), 4));
-        assertThat(when(stored(1, 8))).containsExactly(new ChunkDegraded(CHUNK, List.of(2), 5));
+                        Given.degraded(CHUNK, List.of(0, 1, 2), 3), new ChunkLost(CHUNK, 3));
+        assertThat(when(stored(0, 9))).containsExactly(Given.degraded(CHUNK, List.of(1, 2), 4));
+        assertThat(when(stored(1, 8))).containsExactly(Given.degraded(CHUNK, List.of(2), 5));
         assertThat(when(stored(2, 7))).containsExactly(new ChunkComplete(CHUNK));
     }
 
@@ -128,13 +130,11 @@ class ChunkFoldTest {
         assertThat(when(stored(14, 14))).isEmpty();
         assertThat(when(stored(15, 15))).containsExactly(new ChunkComplete(CHUNK));
         assertThat(whenDown(0, 1, 6, 7))
-                .containsExactly(new ChunkDegraded(CHUNK, List.of(0, 1, 6, 7), 12));
+                .containsExactly(Given.degraded(CHUNK, List.of(0, 1, 6, 7), 12));
         assertThat(whenDown(0, 1, 2, 12))
                 .containsExactly(
-                        new ChunkDegraded(CHUNK, List.of(0, 1, 2, 12), 12),
-                        new ChunkLost(CHUNK, 12));
-        assertThat(whenDown(0, 1, 2))
-                .containsExactly(new ChunkDegraded(CHUNK, List.of(0, 1, 2), 13));
+                        Given.degraded(CHUNK, List.of(0, 1, 2, 12), 12), new ChunkLost(CHUNK, 12));
+        assertThat(whenDown(0, 1, 2)).containsExactly(Given.degraded(CHUNK, List.of(0, 1, 2), 13));
     }
 
     @Test
@@ -184,15 +184,15 @@ class ChunkFoldTest {
     void nodesThatFailDegradeAndReturnHeals() {
         givenComplete();
         assertThat(whenDown(7, 8)).as("others").isEmpty();
-        assertThat(whenDown(2)).containsExactly(new ChunkDegraded(CHUNK, List.of(2), 5));
+        assertThat(whenDown(2)).containsExactly(Given.degraded(CHUNK, List.of(2), 5));
         assertThat(whenDown(2, 9)).as("unchanged").isEmpty();
         assertThat(whenDown(0, 2, 4))
                 .containsExactly(
-                        new ChunkDegraded(CHUNK, List.of(0, 2, 4), 3), new ChunkLost(CHUNK, 3));
+                        Given.degraded(CHUNK, List.of(0, 2, 4), 3), new ChunkLost(CHUNK, 3));
         assertThat(whenDown(0, 1, 2, 4))
                 .containsExactly(
-                        new ChunkDegraded(CHUNK, List.of(0, 1, 2, 4), 2), new ChunkLost(CHUNK, 2));
-        assertThat(whenDown(4)).containsExactly(new ChunkDegraded(CHUNK, List.of(4), 5));
+                        Given.degraded(CHUNK, List.of(0, 1, 2, 4), 2), new ChunkLost(CHUNK, 2));
+        assertThat(whenDown(4)).containsExactly(Given.degraded(CHUNK, List.of(4), 5));
         assertThat(whenDown()).containsExactly(new ChunkComplete(CHUNK));
     }
 
@@ -200,9 +200,9 @@ class ChunkFoldTest {
     void lostShardsAndFailedNodesAddUpAndRebuiltShardsCount() {
         givenComplete();
         var _ = whenDown(1);
-        assertThat(when(missing(3, 3))).containsExactly(new ChunkDegraded(CHUNK, List.of(1, 3), 4));
+        assertThat(when(missing(3, 3))).containsExactly(Given.degraded(CHUNK, List.of(1, 3), 4));
         assertThat(when(missing(1, 1))).as("already missing because the node is down").isEmpty();
-        assertThat(when(stored(3, 8))).containsExactly(new ChunkDegraded(CHUNK, List.of(1), 5));
+        assertThat(when(stored(3, 8))).containsExactly(Given.degraded(CHUNK, List.of(1), 5));
         assertThat(whenDown()).as("back without its shard").isEmpty();
         assertThat(when(stored(1, 9))).containsExactly(new ChunkComplete(CHUNK));
         assertThat(whenDown(1, 3)).as("rebuilt elsewhere").isEmpty();
@@ -217,10 +217,10 @@ class ChunkFoldTest {
         }
         assertThat(when(stored(4, 4)))
                 .containsExactly(
-                        new QuorumSatisfied(CHUNK, 5), new ChunkDegraded(CHUNK, List.of(5), 5));
+                        new QuorumSatisfied(CHUNK, 5), Given.degraded(CHUNK, List.of(5), 5));
         assertThat(when(redirected(5, 5, 9)))
                 .as("in flight")
-                .containsExactly(new ChunkDegraded(CHUNK, List.of(), 5));
+                .containsExactly(Given.degraded(CHUNK, List.of(), 5));
         assertThat(row.emittedHealth()).isNull();
         assertThat(when(stored(5, 9))).containsExactly(new ChunkComplete(CHUNK));
     }
@@ -254,13 +254,13 @@ class ChunkFoldTest {
             var _ = when(stored(i, i));
         }
         assertThat(ChunkHealthEvaluator.health(row, down)).isEqualTo(new ChunkHealth(List.of(), 5));
-        assertThat(whenChecked()).containsExactly(new ChunkDegraded(CHUNK, List.of(5), 5));
+        assertThat(whenChecked()).containsExactly(Given.degraded(CHUNK, List.of(5), 5));
         assertThat(whenChecked()).as("again").isEmpty();
         assertThat(when(redirected(5, 5, 9))).as("redirected").isEmpty();
         assertThat(when(stored(5, 9))).as("late").containsExactly(new ChunkComplete(CHUNK));
         assertThat(row.overdue()).isFalse();
         assertThat(whenChecked()).isEmpty();
-        assertThat(when(missing(5, 9))).containsExactly(new ChunkDegraded(CHUNK, List.of(5), 5));
+        assertThat(when(missing(5, 9))).containsExactly(Given.degraded(CHUNK, List.of(5), 5));
     }
 
     @Test
@@ -269,14 +269,14 @@ class ChunkFoldTest {
         for (int i = 0; i < 4; i++) {
             var _ = when(stored(i, i));
         }
-        assertThat(whenChecked()).containsExactly(new ChunkDegraded(CHUNK, List.of(4, 5), 4));
+        assertThat(whenChecked()).containsExactly(Given.degraded(CHUNK, List.of(4, 5), 4));
         assertThat(when(missing(3, 3)))
                 .containsExactly(
-                        new ChunkDegraded(CHUNK, List.of(3, 4, 5), 3), new ChunkLost(CHUNK, 3));
-        assertThat(when(stored(3, 3))).containsExactly(new ChunkDegraded(CHUNK, List.of(4, 5), 4));
+                        Given.degraded(CHUNK, List.of(3, 4, 5), 3), new ChunkLost(CHUNK, 3));
+        assertThat(when(stored(3, 3))).containsExactly(Given.degraded(CHUNK, List.of(4, 5), 4));
         assertThat(when(stored(4, 4)))
                 .containsExactly(
-                        new QuorumSatisfied(CHUNK, 5), new ChunkDegraded(CHUNK, List.of(5), 5));
+                        new QuorumSatisfied(CHUNK, 5), Given.degraded(CHUNK, List.of(5), 5));
         assertThat(when(stored(5, 5))).containsExactly(new ChunkComplete(CHUNK));
     }
 

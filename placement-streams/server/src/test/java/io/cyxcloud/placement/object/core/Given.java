@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.object.core;
 
+import io.cyxcloud.events.chunk.ChunkEvent.ChunkDegraded;
+import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectTemplate;
@@ -7,8 +9,10 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.UploadId;
@@ -28,6 +32,16 @@ public final class Given {
                     "STANDARD", Map.of("content-type", "text/plain"), Map.of("a", "b"), null);
 
     private Given() {}
+
+    /** Returns the event with an empty layout, for tests that compare only the counts. */
+    public static ChunkDegraded degraded(ChunkId chunk, List<Integer> missing, int availableCount) {
+        ChunkLayout empty = new ChunkLayout("", RedundancyScheme.RS_4_2, 1, List.of(), List.of());
+        return new ChunkDegraded(chunk, missing, availableCount, empty);
+    }
+
+    public static ChunkDegraded withoutLayout(ChunkDegraded event) {
+        return degraded(event.chunk(), event.missing(), event.availableCount());
+    }
 
     public static UUID id(long number) {
         return new UUID(0x7000, number);

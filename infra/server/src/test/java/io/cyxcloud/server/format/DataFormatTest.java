@@ -1,0 +1,72 @@
+package io.cyxcloud.server.format;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.placement.server.PlacementService;
+import io.cyxcloud.repair.RepairService;
+import io.cyxcloud.server.broker.BrokerServer;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.error.OperatorException;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+class DataFormatTest {
+    private static final Map<DataFormat, String> DATA =
+            Map.of(
+                    DataFormat.DEV, "dev.yaml",
+                    DataFormat.BROKER, "meta.properties",
+                    DataFormat.NODE, "segments",
+                    DataFormat.PLACEMENT, PlacementService.APPLICATION_ID,
+                    DataFormat.REPAIR, RepairService.APPLICATION_ID);
+
+    @TempDir private Path root;
+
+    @Test
+    void marksANewDirectoryAndAcceptsItOnceItHasData() throws IOException {
+        Files.createDirectory(root.resolve("lost+found"));
+        for (DataFormat kind : DataFormat.values()) {
+            kind.require(root);
+            Files.writeString(root.resolve(DATA.get(kind)), "data");
+            kind.require(root);
+        }
+        assertThat(root.resolve("node-format-2")).isEmptyFile();
+    }
+
+    @Test
+    void rejectsUnmarkedDataAndLeavesItUnchanged() throws IOException {
+        for (DataFormat kind : DataFormat.values()) {
+            Path directory = Files.createDirectory(root.resolve(kind.name()));
+            Path data = Files.writeString(directory.resolve(DATA.get(kind)), "data");
+            assertThatThrownBy(() -> kind.require(directory))
+                    .isInstanceOf(OperatorException.class)
+                    .hasMessageContainingAll(
+                            directory + " has data format 1", "run the version that wrote");
+            assertThat(directory.toFile().list()).containsExactly(DATA.get(kind));
+            assertThat(data).hasContent("data");
+        }
+    }
+
+    @Test
+    void rejectsANewerFormat() throws IOException {
+        Files.createFile(root.resolve("node-format-3"));
+        assertThatThrownBy(() -> DataFormat.NODE.require(root))
+                .hasMessageContaining("has data format 3");
+    }
+
+    @Test
+    void aBrokerDoesNotStartOnAnEarlierLog() throws IOException {
+        Files.createFile(root.resolve("meta.properties"));
+        var config = new ConfigLoader().flags(List.of("broker.dataDir=" + root)).load().broker();
+        assertThatThrownBy(() -> BrokerServer.start(config))
+                .hasMessageContaining("has data format 1");
+        assertThat(root.toFile().list()).containsExactly("meta.properties");
+    }
+}
