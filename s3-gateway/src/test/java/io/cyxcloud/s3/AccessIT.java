@@ -481,7 +481,7 @@ class AccessIT {
                         BucketSetting.POLICY,
                         null,
                         9,
-                        metadata.bucket(BUCKET).orElseThrow().bucket()));
+                        otherGateway.bucket(BUCKET).orElseThrow().bucket()));
         Awaitility.await().until(() -> status("GET", "/" + BUCKET + "/public/k") == 403);
     }
 
