@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the erasure coders available on this machine. Their ranking is based on measurements in
- * {@code docs/DECISIONS.md}. Thread-safe.
+ * {@code docs/internals/decisions}. Thread-safe.
  */
 public final class Coders {
     /**
