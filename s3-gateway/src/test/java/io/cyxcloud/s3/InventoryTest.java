@@ -128,15 +128,15 @@ class InventoryTest {
 
     @Test
     void configurationsArePutReadAndDeleted() throws IOException {
-        String wanted = CONFIGURATION.formatted("lists");
+        String requested = CONFIGURATION.formatted("lists");
         assertRejected("GET", "/stock?inventory&id=all", "", S3Error.NO_SUCH_CONFIGURATION);
-        assertRejected("PUT", "/stock?inventory&id=other", wanted, S3Error.INVALID_ARGUMENT);
+        assertRejected("PUT", "/stock?inventory&id=other", requested, S3Error.INVALID_ARGUMENT);
         assertRejected(
                 "PUT",
                 "/stock?inventory&id=all",
                 CONFIGURATION.formatted("nowhere"),
                 S3Error.INVALID_S3_DESTINATION_BUCKET);
-        assertThat(send("PUT", "/stock?inventory&id=all", wanted).status()).isEqualTo(200);
+        assertThat(send("PUT", "/stock?inventory&id=all", requested).status()).isEqualTo(200);
         assertThat(text("/stock?inventory&id=all")).contains("<Id>all</Id>");
         assertThat(text("/stock?inventory"))
                 .contains("<Id>all</Id>", "<IsTruncated>false</IsTruncated>");
@@ -199,8 +199,8 @@ class InventoryTest {
     @Test
     void anAvroFileHasTheColumnsWithTheirTypes() throws Exception {
         assertThat(send("PUT", "/stock/a%20b", "12345").status()).isEqualTo(200);
-        String wanted = CONFIGURATION.formatted("lists").replace(">CSV<", ">Avro<");
-        assertThat(send("PUT", "/stock?inventory&id=all", wanted).status()).isEqualTo(200);
+        String requested = CONFIGURATION.formatted("lists").replace(">CSV<", ">Avro<");
+        assertThat(send("PUT", "/stock?inventory&id=all", requested).status()).isEqualTo(200);
         assertThat(text("/stock?inventory&id=all")).contains("<Format>Avro</Format>");
         new InventoryWriter(backend).write(due());
         String listing = text("/lists?list-type=2");
@@ -217,8 +217,8 @@ class InventoryTest {
     }
 
     private DueReport due() {
-        InventorySchedule wanted = new InventorySchedule();
-        wanted.apply(
+        InventorySchedule requested = new InventorySchedule();
+        requested.apply(
                 new BucketConfigured(
                         command(),
                         "stock",
@@ -226,7 +226,7 @@ class InventoryTest {
                         BucketSetting.INVENTORY,
                         metadata.setting("stock", BucketSetting.INVENTORY).orElseThrow().document(),
                         0));
-        return Objects.requireNonNull(wanted.next(System.currentTimeMillis()));
+        return Objects.requireNonNull(requested.next(System.currentTimeMillis()));
     }
 
     private static String md5(byte[] bytes) throws Exception {

@@ -29,7 +29,7 @@ public record NotificationRule(
     }
 
     public boolean covers(EventType event, String key) {
-        return events.stream().anyMatch(wanted -> wanted.covers(event))
+        return events.stream().anyMatch(requested -> requested.covers(event))
                 && (prefix == null || key.startsWith(prefix))
                 && (suffix == null || key.endsWith(suffix));
     }

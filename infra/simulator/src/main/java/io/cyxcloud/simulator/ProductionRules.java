@@ -61,7 +61,7 @@ class ProductionRules {
         return new MembershipDecider(ClusterMap.EMPTY, limits, SimContext.PARTITIONS);
     }
 
-    List<NodeEvent> heard(MembershipDecider membership, Heartbeat heartbeat, long nowMs) {
+    List<NodeEvent> observed(MembershipDecider membership, Heartbeat heartbeat, long nowMs) {
         return membership.onHeartbeat(heartbeat, nowMs);
     }
 

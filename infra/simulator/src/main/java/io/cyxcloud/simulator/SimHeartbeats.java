@@ -147,7 +147,7 @@ final class SimHeartbeats {
             Arrival arrival = arrivals.remove();
             lastHeartbeatMs[arrival.node().number] = arrival.atMs();
             simulatedCount++;
-            publish(rules.heard(membership, heartbeat(arrival), arrival.atMs()));
+            publish(rules.observed(membership, heartbeat(arrival), arrival.atMs()));
         }
         publish(rules.tick(membership, nowMs));
         listener.ticked();

@@ -152,21 +152,21 @@ final class SimRepairAgents {
                                     command.shard().chunk(),
                                     world.rows().chunk(job.chunk),
                                     UnavailableNodes.down(down.get()));
-                    List<ShardTarget> wanted = new ArrayList<>();
+                    List<ShardTarget> requested = new ArrayList<>();
                     for (ShardTarget target : command.targets()) {
                         if (location.isPresent()
                                 && world.rules().isWanted(location.get(), target)) {
                             world.checker().rebuilds(location.get(), target, down.get());
-                            wanted.add(target);
+                            requested.add(target);
                         } else {
                             world.measurements().cancelledShards++;
                             write(agent, job, cancelled(command, target));
                         }
                     }
-                    if (wanted.isEmpty()) {
+                    if (requested.isEmpty()) {
                         finish(agent, job);
                     } else {
-                        read(agent, job, wanted);
+                        read(agent, job, requested);
                     }
                 });
     }
@@ -200,22 +200,23 @@ final class SimRepairAgents {
         }
     }
 
-    private void rebuild(Agent agent, Job job, List<ShardTarget> wanted) {
+    private void rebuild(Agent agent, Job job, List<ShardTarget> requested) {
         int read =
                 world.plan()
                         .storageClass()
                         .scheme()
-                        .shardsRead(wanted.stream().map(ShardTarget::index).toList());
-        long bytes = (long) world.plan().shardSizeBytes() * (read + wanted.size());
+                        .shardsRead(requested.stream().map(ShardTarget::index).toList());
+        long bytes = (long) world.plan().shardSizeBytes() * (read + requested.size());
         world.measurements().readBytes += (long) world.plan().shardSizeBytes() * read;
-        int slow = wanted.stream().mapToInt(t -> world.node(t.node()).slowFactor()).max().orElse(1);
+        int slow =
+                requested.stream().mapToInt(t -> world.node(t.node()).slowFactor()).max().orElse(1);
         long tookMs = 5 + bytes * 1_000 / world.plan().repairBytesPerSecond() * slow;
-        later(agent, tookMs, () -> push(agent, job, wanted));
+        later(agent, tookMs, () -> push(agent, job, requested));
     }
 
-    private void push(Agent agent, Job job, List<ShardTarget> wanted) {
+    private void push(Agent agent, Job job, List<ShardTarget> requested) {
         boolean anyFailed = false;
-        for (ShardTarget target : wanted) {
+        for (ShardTarget target : requested) {
             SimNode node = world.node(target.node());
             if (node.isUp()) {
                 store(agent, job, target, node);
@@ -231,7 +232,7 @@ final class SimRepairAgents {
                 agent,
                 TIMEOUT_MS,
                 () -> {
-                    wanted.stream()
+                    requested.stream()
                             .filter(t ->
                                     !world.disks().has(job.chunk, t.index(), world.node(t.node())))
                             .forEach(target -> fail(agent, job, target));

@@ -156,11 +156,12 @@ enum InjectedDefect {
     A_NODE_THAT_RETURNS_IS_NOT_NOTICED(plan ->
             new ProductionRules(plan) {
                 @Override
-                List<NodeEvent> heard(MembershipDecider membership, Heartbeat heartbeat, long now) {
+                List<NodeEvent> observed(
+                        MembershipDecider membership, Heartbeat heartbeat, long now) {
                     boolean isFailed =
                             membership.map().node(heartbeat.node()).stream()
                                     .anyMatch(node -> node.health() == NodeHealth.FAILED);
-                    return isFailed ? List.of() : super.heard(membership, heartbeat, now);
+                    return isFailed ? List.of() : super.observed(membership, heartbeat, now);
                 }
             }),
     A_FAILED_NODE_IS_A_TARGET(plan ->

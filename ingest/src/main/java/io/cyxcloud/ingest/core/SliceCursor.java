@@ -50,9 +50,9 @@ public final class SliceCursor {
         ChunkPlan plan = streams.get(streamIndex);
         int chunk = (int) plan.sizes().indexOf(at);
         int from = (int) (at - plan.sizes().startBytes(chunk));
-        long wanted = Math.min(remainingBytes, Math.max(ChunkPlan.SEGMENT_BYTES, bytesMax));
-        int to = (int) Math.min(plan.chunkLengthBytes(chunk), from + wanted);
-        if (wanted < remainingBytes && to < plan.chunkLengthBytes(chunk)) {
+        long requested = Math.min(remainingBytes, Math.max(ChunkPlan.SEGMENT_BYTES, bytesMax));
+        int to = (int) Math.min(plan.chunkLengthBytes(chunk), from + requested);
+        if (requested < remainingBytes && to < plan.chunkLengthBytes(chunk)) {
             to -= to % ChunkPlan.SEGMENT_BYTES;
         }
         at += to - from;

@@ -133,13 +133,13 @@ final class RangeRead {
         }
         ChunkLocation location = locator.locate(slice.streamIndex(), slice.chunkIndex());
         int chunkBytes = plans.get(slice.streamIndex()).chunkLengthBytes(slice.chunkIndex());
-        int sealedBytes = new ChunkGeometry(chunkBytes, 1).encryptedBytes();
-        int tailBytes = location.lengthBytes() - sealedBytes;
+        int encryptedBytes = new ChunkGeometry(chunkBytes, 1).encryptedBytes();
+        int tailBytes = location.lengthBytes() - encryptedBytes;
         if (tailBytes < 0) {
             throw new IngestException(
                     IngestException.Kind.CORRUPT,
                     "chunk %s has %d bytes according to its placement but %d according to its manifest"
-                            .formatted(location.chunk(), location.lengthBytes(), sealedBytes));
+                            .formatted(location.chunk(), location.lengthBytes(), encryptedBytes));
         }
         var geometry = new ChunkGeometry(chunkBytes, location.scheme().dataShards(), tailBytes);
         return new PlannedChunk(slice, location, geometry.shardRanges(slice.from(), slice.to()));

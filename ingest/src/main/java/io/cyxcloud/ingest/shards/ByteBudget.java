@@ -33,9 +33,9 @@ public final class ByteBudget {
          * @throws IngestException {@code OVERLOADED} if idle leases now exceed that limit
          */
         public void shrinkToIdle(long bytes) {
-            int kept = Math.min(units(bytes), units.get());
-            semaphore.release(units.getAndSet(kept) - kept);
-            if (idle.addAndGet(kept - idleUnits.getAndSet(kept)) > unitsTotal / 2) {
+            int retained = Math.min(units(bytes), units.get());
+            semaphore.release(units.getAndSet(retained) - retained);
+            if (idle.addAndGet(retained - idleUnits.getAndSet(retained)) > unitsTotal / 2) {
                 throw new IngestException(
                         IngestException.Kind.OVERLOADED,
                         "stalled streams hold half of the memory budget");

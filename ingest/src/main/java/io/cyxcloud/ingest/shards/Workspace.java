@@ -82,7 +82,8 @@ public final class Workspace {
      * Returns the cached erasure code of a scheme. The number of storage classes bounds the cache.
      */
     public ErasureCode code(RedundancyScheme scheme) {
-        return codes.computeIfAbsent(scheme, wanted -> ErasureCode.of(wanted.family(), coder));
+        return codes.computeIfAbsent(
+                scheme, requested -> ErasureCode.of(requested.family(), coder));
     }
 
     /** Returns the bytes in unreleased buffers, across all data paths that share the pool. */

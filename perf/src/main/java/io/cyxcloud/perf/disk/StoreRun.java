@@ -75,17 +75,17 @@ final class StoreRun {
             ShardSource source,
             int writers,
             double seconds,
-            Set<Operation> wanted)
+            Set<Operation> requested)
             throws IOException, InterruptedException {
         try (StoreTarget target = kind.open(directory, source)) {
             StoreRun run = new StoreRun(target, kind, source.sizeBytes(), writers);
             List<Result> results = new ArrayList<>();
             for (Operation operation : Operation.values()) {
-                if (operation == Operation.PUT || wanted.contains(operation)) {
+                if (operation == Operation.PUT || requested.contains(operation)) {
                     results.add(run.measure(operation, seconds));
                 }
             }
-            results.removeIf(result -> !wanted.contains(result.operation));
+            results.removeIf(result -> !requested.contains(result.operation));
             return results;
         }
     }

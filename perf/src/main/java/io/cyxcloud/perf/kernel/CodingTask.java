@@ -151,16 +151,16 @@ enum CodingTask {
     private static Workload rebuilding(ReedSolomon code, MemorySegment[] shards, int lost) {
         MemorySegment[] outputs = Arrays.copyOf(shards, lost);
         @Nullable MemorySegment[] present = without(shards, lost);
-        int[] wanted = IntStream.range(0, lost).toArray();
+        int[] requested = IntStream.range(0, lost).toArray();
         return () -> {
-            code.reconstruct(present, wanted, outputs);
+            code.reconstruct(present, requested, outputs);
             return outputs;
         };
     }
 
     private static Workload rebuildingBaseline(ReedSolomon reference, byte[][] shards, int lost) {
         int k = reference.dataShards();
-        int[] wanted = IntStream.range(0, lost).toArray();
+        int[] requested = IntStream.range(0, lost).toArray();
         TableLoop loop =
                 TableLoop.of(
                         k,
@@ -169,7 +169,7 @@ enum CodingTask {
                             @Nullable MemorySegment[] present =
                                     new @Nullable MemorySegment[reference.totalShards()];
                             System.arraycopy(inputs, 0, present, lost, k);
-                            reference.reconstruct(present, wanted, outputs);
+                            reference.reconstruct(present, requested, outputs);
                         });
         byte[][] inputs = Arrays.copyOfRange(shards, lost, lost + k);
         byte[][] outputs = Arrays.copyOf(shards, lost);

@@ -31,10 +31,10 @@ final class KernelCatalogue {
 
     /** Returns the cases whose id or names contain the text, ignoring case, and their baselines. */
     static List<KernelCase> matching(String filter) {
-        String wanted = filter.toLowerCase(Locale.ROOT);
+        String requested = filter.toLowerCase(Locale.ROOT);
         List<KernelCase> all = cases();
         List<KernelCase> direct =
-                all.stream().filter(candidate -> contains(candidate, wanted)).toList();
+                all.stream().filter(candidate -> contains(candidate, requested)).toList();
         List<KernelCase> matching = new ArrayList<>(all);
         matching.removeIf(candidate ->
                 !direct.contains(candidate)
@@ -43,8 +43,9 @@ final class KernelCatalogue {
         return matching;
     }
 
-    private static boolean contains(KernelCase candidate, String wanted) {
+    private static boolean contains(KernelCase candidate, String requested) {
         String names = candidate.task() + " " + candidate.size() + " " + candidate.kernel();
-        return candidate.id().contains(wanted) || names.toLowerCase(Locale.ROOT).contains(wanted);
+        return candidate.id().contains(requested)
+                || names.toLowerCase(Locale.ROOT).contains(requested);
     }
 }

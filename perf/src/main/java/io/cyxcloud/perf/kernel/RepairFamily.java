@@ -62,14 +62,14 @@ final class RepairFamily implements KernelFamily {
                         .mapToObj(index -> shards[index])
                         .toArray(MemorySegment[]::new);
         sources(family).stream().forEach(index -> read[index] = shards[index]);
-        int[] wanted = {LOST};
+        int[] requested = {LOST};
         MemorySegment[] rebuilt = {shards[LOST]};
         CRC32C crc = new CRC32C();
         return () -> {
             for (MemorySegment source : sources) {
                 check(source, crc);
             }
-            code.reconstruct(read, wanted, rebuilt);
+            code.reconstruct(read, requested, rebuilt);
             return Blake3.hash(rebuilt[0].asByteBuffer());
         };
     }

@@ -206,7 +206,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
             var _ = commit(metadata, objects, rate, step / 2);
             var _ = list(metadata, objects.bucket(), WARMUP_PAGE_KEYS, step / 6);
             var _ = list(metadata, objects.bucket(), ListQuery.KEYS_MAX, step / 12);
-            var _ = lookUp(metadata, objects.bucket(), step / 4);
+            var _ = lookup(metadata, objects.bucket(), step / 4);
         }
     }
 
@@ -214,7 +214,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
             Metadata metadata, BenchObjects objects, MetadataLoad load, double time)
             throws InterruptedException {
         return switch (load) {
-            case LOOK_UPS -> lookUp(metadata, objects.bucket(), time);
+            case LOOK_UPS -> lookup(metadata, objects.bucket(), time);
             case LISTING -> list(metadata, objects.bucket(), ListQuery.KEYS_MAX, time / 2);
             case COMMITS -> commit(metadata, objects, commits, time);
         };
@@ -265,7 +265,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
                                 (count - from) / ((System.nanoTime() - startNs) / 1e9)));
     }
 
-    private OpenLoopLoad.Result lookUp(Metadata metadata, BucketId bucket, double time)
+    private OpenLoopLoad.Result lookup(Metadata metadata, BucketId bucket, double time)
             throws InterruptedException {
         long count = written.get();
         return new OpenLoopLoad(

@@ -37,12 +37,13 @@ public final class StoredObjects implements Closeable {
         try (S3Session session = session()) {
             var _ = session.createBucket();
         }
-        BenchWorkerPool crew =
+        BenchWorkerPool workers =
                 new BenchWorkerPool(CONCURRENCY, this::session, objectCount, this::put);
-        crew.start();
-        if (!crew.await(STORE_MS_MAX) || crew.failedCount() > 0) {
-            crew.abort();
-            throw new IOException("could not store the objects: " + crew.failedCount() + " errors");
+        workers.start();
+        if (!workers.await(STORE_MS_MAX) || workers.failedCount() > 0) {
+            workers.abort();
+            throw new IOException(
+                    "could not store the objects: " + workers.failedCount() + " errors");
         }
         count = objectCount;
     }

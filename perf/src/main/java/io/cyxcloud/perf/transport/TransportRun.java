@@ -79,17 +79,17 @@ final class TransportRun {
         ending = true;
         finished.get(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
         double bytes = (double) count * plan.sizeBytes();
-        int kept = (int) Math.min(count, latenciesNanos.length);
-        int from = (int) Math.min(startRequests, latenciesNanos.length - kept);
-        long[] sorted = Arrays.copyOfRange(latenciesNanos, from, from + kept);
+        int retained = (int) Math.min(count, latenciesNanos.length);
+        int from = (int) Math.min(startRequests, latenciesNanos.length - retained);
+        long[] sorted = Arrays.copyOfRange(latenciesNanos, from, from + retained);
         Arrays.sort(sorted);
         return new Result(
                 load.name(),
                 bytes / 1e6 / seconds,
                 count / seconds,
                 bytes == 0 ? 0 : cpuSeconds / (bytes / GIBIBYTE),
-                kept == 0 ? 0 : sorted[kept / 2] / 1_000,
-                kept == 0 ? 0 : sorted[kept * 99 / 100] / 1_000);
+                retained == 0 ? 0 : sorted[retained / 2] / 1_000,
+                retained == 0 ? 0 : sorted[retained * 99 / 100] / 1_000);
     }
 
     private void next() {

@@ -99,7 +99,7 @@ public final class RepairExecutor {
 
     private List<RepairEvent> attempt(RepairScheduled command) {
         ChunkId chunk = command.shard().chunk();
-        Map<Integer, NodeInfo> wanted = new TreeMap<>();
+        Map<Integer, NodeInfo> requested = new TreeMap<>();
         List<RepairEvent> events = new ArrayList<>();
         @Nullable ChunkLocation location =
                 directory.locate(chunk.stream(), chunk.index(), 1).stream()
@@ -118,32 +118,32 @@ public final class RepairExecutor {
                 directory
                         .node(target.node())
                         .ifPresentOrElse(
-                                node -> wanted.put(target.index(), node),
+                                node -> requested.put(target.index(), node),
                                 () ->
                                         events.add(
                                                 failed(
                                                         command,
                                                         target,
                                                         "the target node is not in the cluster"
-                                                            + " map")));
+                                                                + " map")));
             }
         }
-        if (location != null && !wanted.isEmpty()) {
-            events.addAll(rebuild(command, location, wanted));
+        if (location != null && !requested.isEmpty()) {
+            events.addAll(rebuild(command, location, requested));
         }
         return events;
     }
 
     private List<RepairEvent> rebuild(
-            RepairScheduled command, ChunkLocation location, Map<Integer, NodeInfo> wanted) {
+            RepairScheduled command, ChunkLocation location, Map<Integer, NodeInfo> requested) {
         Map<Integer, Outcome> done;
         try {
-            done = rebuilder.rebuild(location, wanted);
+            done = rebuilder.rebuild(location, requested);
         } catch (IOException | RuntimeException e) {
             return failed(
                     command,
                     command.targets().stream()
-                            .filter(target -> wanted.containsKey(target.index()))
+                            .filter(target -> requested.containsKey(target.index()))
                             .toList(),
                     e);
         }

@@ -55,17 +55,17 @@ public final class RepairDecider {
         }
         Urgency urgency = Urgency.of(row);
         long graceEndMs = row.sinceMs() + limits.graceMs();
-        List<Integer> wanted =
+        List<Integer> requested =
                 switch (urgency) {
                     case LAST, URGENT, SOON -> row.rebuildable();
                     case PATIENT ->
                             graceEndMs <= nowMs ? row.missing() : permanentlyMissing(row, cluster);
                     case MOVE -> row.draining();
                 };
-        if (wanted.isEmpty()) {
+        if (requested.isEmpty()) {
             return new Wait(IdleReason.GRACE, graceEndMs);
         }
-        if (!load.hasCapacity(urgency, survey, wanted, nowMs)) {
+        if (!load.hasCapacity(urgency, survey, requested, nowMs)) {
             return new Wait(IdleReason.BUDGET, nowMs);
         }
         RepairTargets targetChooser =
@@ -74,12 +74,12 @@ public final class RepairDecider {
                         : RepairTargets.ofMissing(chunk, survey, row.missing(), cluster);
         List<ShardTarget> targets =
                 targetChooser.choose(
-                        wanted,
+                        requested,
                         row.failedNodes(),
-                        load.nodesWithCapacity(urgency, survey, wanted, cluster),
+                        load.nodesWithCapacity(urgency, survey, requested, cluster),
                         urgency.rank() >= Urgency.PATIENT.rank());
         if (targets.isEmpty()) {
-            return targetChooser.choose(wanted, row.failedNodes(), _ -> true, false).isEmpty()
+            return targetChooser.choose(requested, row.failedNodes(), _ -> true, false).isEmpty()
                     ? new Wait(
                             IdleReason.NO_TARGET, nowMs + limits.noTargetMs(nowMs - row.sinceMs()))
                     : new Wait(IdleReason.NODE_BUDGET, nowMs + BUSY_RETRY_MS);

@@ -52,14 +52,14 @@ final class RepairTargets {
     /**
      * Counts the existing copies.
      *
-     * @param wanted shards that are missing, or that must move and so do not count on their current
-     *     node; all others are available or being written
+     * @param requested shards that are missing, or that must move and so do not count on their
+     *     current node; all others are available or being written
      * @param isMove true if the wanted shards must move, false if they are missing
      */
     private RepairTargets(
             ChunkId chunk,
             ChunkLayout survey,
-            List<Integer> wanted,
+            List<Integer> requested,
             boolean isMove,
             RepairCluster cluster) {
         this.chunk = chunk;
@@ -68,7 +68,7 @@ final class RepairTargets {
         this.rules = survey.placementRules();
         List<ShardHolder> counted = new ArrayList<>();
         for (ShardHolder holder : survey.holders()) {
-            boolean isMoving = isMove && isStored(holder) && wanted.contains(holder.index());
+            boolean isMoving = isMove && isStored(holder) && requested.contains(holder.index());
             if (isMoving || holder.retired()) {
                 excluded.add(holder.node());
             }
@@ -76,7 +76,7 @@ final class RepairTargets {
                 counted.add(holder);
             }
         }
-        Map<Integer, List<NodeInfo>> copies = copies(counted, Set.copyOf(wanted));
+        Map<Integer, List<NodeInfo>> copies = copies(counted, Set.copyOf(requested));
         // Count shards with a single copy first, because they leave no choice.
         copies.values().stream().filter(nodes -> nodes.size() == 1).forEach(this::count);
         copies.values().stream().filter(nodes -> nodes.size() > 1).forEach(this::count);

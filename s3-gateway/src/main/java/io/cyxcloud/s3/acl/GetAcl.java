@@ -20,7 +20,7 @@ public final class GetAcl implements OperationHandler {
         if (call.resource().key() == null) {
             return document(call, ofBucket(call), Map.of());
         }
-        VersionParameter.Found found = ObjectReads.lookUp(call);
+        VersionParameter.Found found = ObjectReads.lookup(call);
         Acl acl = ObjectAcls.effectiveAcl(found.row().version(), call.acls());
         return document(call, acl, found.header());
     }

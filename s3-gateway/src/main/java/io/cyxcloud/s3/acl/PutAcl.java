@@ -42,7 +42,7 @@ public final class PutAcl implements OperationHandler {
     }
 
     private static Reply putObjectAcl(S3Call call) throws IOException {
-        VersionParameter.Found found = ObjectReads.lookUp(call);
+        VersionParameter.Found found = ObjectReads.lookup(call);
         BucketAcls acls = call.acls();
         String owner = acls.ownerOf(found.row().version().acl());
         Acl acl = requestedAcl(call, acls, owner);

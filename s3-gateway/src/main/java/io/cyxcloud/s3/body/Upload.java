@@ -165,10 +165,10 @@ public final class Upload implements BodySource {
     }
 
     /** Computes this checksum if the client sent none. Must be called before the first read. */
-    public void compute(ChecksumAlgorithm wanted) {
+    public void compute(ChecksumAlgorithm requested) {
         if (algorithm == null) {
-            algorithm = wanted;
-            checksum = wanted.start();
+            algorithm = requested;
+            checksum = requested.start();
         }
     }
 

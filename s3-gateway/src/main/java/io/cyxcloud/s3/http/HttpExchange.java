@@ -235,7 +235,7 @@ final class HttpExchange {
         if (known == null) {
             LOG.error("{} {} {} failed", requestId, request.method(), request.path(), failure);
         }
-        if (sink != null && sink.hasBegun()) {
+        if (sink != null && sink.hasStarted()) {
             if (known != null) {
                 LOG.warn("{} response aborted: {}", requestId, known.text());
             }

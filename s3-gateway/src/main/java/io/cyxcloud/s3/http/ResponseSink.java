@@ -35,7 +35,7 @@ final class ResponseSink implements BodySink {
     // confined to the writer thread
     private Runnable onStall = () -> {};
     private long writtenBytes;
-    private boolean begun;
+    private boolean started;
 
     /**
      * Creates a sink.
@@ -61,8 +61,8 @@ final class ResponseSink implements BodySink {
     }
 
     /** Returns whether the headers may have been sent, which rules out an error response. */
-    boolean hasBegun() {
-        return begun;
+    boolean hasStarted() {
+        return started;
     }
 
     @Override
@@ -100,8 +100,8 @@ final class ResponseSink implements BodySink {
     }
 
     private void begin() {
-        if (!begun) {
-            begun = true;
+        if (!started) {
+            started = true;
             writeHeaders.run();
         }
     }

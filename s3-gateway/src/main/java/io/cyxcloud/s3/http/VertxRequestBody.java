@@ -44,7 +44,7 @@ final class VertxRequestBody implements RequestBody {
 
     // confined to the reader thread
     private Runnable paused = () -> {};
-    private boolean begun;
+    private boolean started;
     private int creditsOwed;
     private long waitedNs;
     private long waitedBytes;
@@ -111,7 +111,7 @@ final class VertxRequestBody implements RequestBody {
 
     /** Returns whether the client expects a 100 Continue that has not been sent. */
     boolean isAwaitingContinue() {
-        return expectsContinue && !begun;
+        return expectsContinue && !started;
     }
 
     /**
@@ -121,8 +121,8 @@ final class VertxRequestBody implements RequestBody {
     void startDraining() {
         timeoutMs = Math.min(timeoutMs, ServerLimits.DISCARD_SILENCE_MS_MAX);
         waitedNs = 0;
-        if (!begun) {
-            begun = true;
+        if (!started) {
+            started = true;
             fetch(ServerLimits.BODY_BUFFERS_MAX);
         }
     }
@@ -168,10 +168,10 @@ final class VertxRequestBody implements RequestBody {
     }
 
     private void begin() {
-        if (begun) {
+        if (started) {
             return;
         }
-        begun = true;
+        started = true;
         if (expectsContinue) {
             // sent from the same thread as the response, so the two stay in order
             var _ = request.response().writeContinue();

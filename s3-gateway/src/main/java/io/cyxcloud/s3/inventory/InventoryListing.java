@@ -58,7 +58,7 @@ final class InventoryListing implements Iterator<InventoryEntry> {
                     (configuration.needsVersionLookup()
                                     ? read.gather(
                                                     Gatherers.mapConcurrent(
-                                                            LOOKUPS_MAX, this::lookUpVersion))
+                                                            LOOKUPS_MAX, this::lookupVersion))
                                             .flatMap(Optional::stream)
                                     : read)
                             .toList()
@@ -107,7 +107,7 @@ final class InventoryListing implements Iterator<InventoryEntry> {
      * Adds the metadata that listings omit. Returns empty if the object was deleted after it was
      * listed.
      */
-    private Optional<InventoryEntry> lookUpVersion(InventoryEntry entry) {
+    private Optional<InventoryEntry> lookupVersion(InventoryEntry entry) {
         if (entry.deleteMarker()) {
             return Optional.of(entry);
         }

@@ -25,7 +25,7 @@ public final class ObjectLegalHold implements OperationHandler {
         }
         ObjectRetention.requireLock(call);
         return Reply.xml(
-                LockParser.legalHoldDocument(ObjectReads.lookUp(call).row().version().legalHold()));
+                LockParser.legalHoldDocument(ObjectReads.lookup(call).row().version().legalHold()));
     }
 
     private static Reply put(S3Call call) throws IOException {

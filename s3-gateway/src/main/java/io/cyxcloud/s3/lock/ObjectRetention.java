@@ -27,7 +27,7 @@ public final class ObjectRetention implements OperationHandler {
             return put(call);
         }
         requireLock(call);
-        Retention retention = ObjectReads.lookUp(call).row().version().retention();
+        Retention retention = ObjectReads.lookup(call).row().version().retention();
         if (retention == null) {
             throw S3Error.NO_SUCH_OBJECT_LOCK.failure();
         }

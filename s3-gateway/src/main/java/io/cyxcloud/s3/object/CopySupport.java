@@ -36,7 +36,7 @@ public final class CopySupport {
     /** Looks up the source object and checks the copy preconditions. */
     public static VersionParameter.Found find(S3Call call, CopySource source) {
         AuthorizedBucket bucket = call.sourceBucket(source);
-        VersionParameter.Found found = lookUp(call, bucket.row().bucket(), source);
+        VersionParameter.Found found = lookup(call, bucket.row().bucket(), source);
         ObjectVersion version = found.row().version();
         bucket.authorizeFound(version.acl(), version.tags());
         Preconditions.Outcome outcome =
@@ -52,7 +52,7 @@ public final class CopySupport {
         return found;
     }
 
-    private static VersionParameter.Found lookUp(S3Call call, BucketId bucket, CopySource source) {
+    private static VersionParameter.Found lookup(S3Call call, BucketId bucket, CopySource source) {
         try {
             return VersionParameter.find(call, bucket, source.key(), source.version());
         } catch (S3Exception e) {

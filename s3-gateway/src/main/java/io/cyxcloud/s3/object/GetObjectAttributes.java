@@ -55,7 +55,7 @@ public final class GetObjectAttributes implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {
         Set<Attribute> requested = requestedAttributes(call);
-        VersionParameter.Found found = ObjectReads.lookUp(call);
+        VersionParameter.Found found = ObjectReads.lookup(call);
         ObjectVersion version = found.row().version();
         var _ =
                 BodyEncryption.ofStored(

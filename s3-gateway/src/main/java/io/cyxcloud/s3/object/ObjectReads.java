@@ -43,7 +43,7 @@ public final class ObjectReads {
     private ObjectReads() {}
 
     /** Looks up and authorizes the request's object, as of a past time if requested. */
-    public static VersionParameter.Found lookUp(S3Call call) {
+    public static VersionParameter.Found lookup(S3Call call) {
         OptionalLong asOf = AsOf.of(call);
         VersionParameter.Found found =
                 asOf.isPresent()
@@ -72,12 +72,10 @@ public final class ObjectReads {
                     String.valueOf(call.headers().first(RequestedEncryption.METHOD)),
                     "The header is not supported for this operation");
         }
-        VersionParameter.Found found = lookUp(call);
+        VersionParameter.Found found = lookup(call);
         ObjectVersion version = found.row().version();
-        if (call.query()
-                .has(
-                        "partNumber")) { // S3 reports an invalid part number before a missing
-                                         // encryption key
+        if (call.query().has("partNumber")) { // S3 reports an invalid part number before a missing
+            // encryption key
             var _ = part(version, Parameters.partNumber(call.query()), new TreeMap<>());
         }
         BodyEncryption key = BodyEncryption.ofStored(call, version);

@@ -32,7 +32,7 @@ public final class ObjectTags implements OperationHandler {
                             200);
             case "DELETE" -> set(call, Map.of(), 204);
             default -> {
-                VersionParameter.Found found = ObjectReads.lookUp(call);
+                VersionParameter.Found found = ObjectReads.lookup(call);
                 yield new Reply.Document(
                         200, found.header(), Tagging.document(found.row().version().tags()));
             }

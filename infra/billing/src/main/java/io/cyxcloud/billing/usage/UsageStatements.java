@@ -45,8 +45,8 @@ public final class UsageStatements {
     }
 
     /** Reads the closed days, keeping the lines of wanted days only. */
-    public ClosedDays read(Predicate<Day> wanted) {
-        ClosedDays days = new ClosedDays(wanted);
+    public ClosedDays read(Predicate<Day> requested) {
+        ClosedDays days = new ClosedDays(requested);
         EventTail<UsageEvent> tail =
                 new EventTail<>(kafka, Topics.USAGE_EVENTS, EventTail.From.BEGINNING);
         try {

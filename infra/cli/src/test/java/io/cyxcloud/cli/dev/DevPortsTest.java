@@ -141,13 +141,13 @@ class DevPortsTest {
     @Test
     void credentialsAreOwnerOnlyAndRoundTrip() throws Exception {
         Path file = directory.resolve("credentials");
-        RootCredentials made = RootCredentials.generate(file);
-        assertThat(made.accessKey()).matches("[A-Z2-7]{20}");
-        assertThat(made.secret()).matches("[A-Za-z0-9]{40}");
-        assertThat(RootCredentials.read(file)).isEqualTo(made);
+        RootCredentials created = RootCredentials.generate(file);
+        assertThat(created.accessKey()).matches("[A-Z2-7]{20}");
+        assertThat(created.secret()).matches("[A-Za-z0-9]{40}");
+        assertThat(RootCredentials.read(file)).isEqualTo(created);
         assertThat(Files.getPosixFilePermissions(file).toString())
                 .isEqualTo("[OWNER_READ, OWNER_WRITE]");
-        assertThat(made.toString()).doesNotContain(made.secret());
+        assertThat(created.toString()).doesNotContain(created.secret());
     }
 
     private static CyxConfig allPortsUnset(String... more) {

@@ -36,7 +36,7 @@ class GarbageCollectionIT {
 
     @Test
     void deletesOnlyUnreferencedShards(@TempDir Path directory) throws Exception {
-        Map<NodeId, Set<ShardId>> kept;
+        Map<NodeId, Set<ShardId>> retained;
         Map<String, Path> directories = new HashMap<>();
         try (TestCluster cluster =
                         TestCluster.start(
@@ -77,7 +77,7 @@ class GarbageCollectionIT {
                 assertThat(objects.get(key)).as(key).isEqualTo(TestBucketClient.content(key, size));
             }
             assertThat(objects.keys()).contains("o0", "o1", "o4", "o8").doesNotContain("o2", "u");
-            kept = garbage.shardsByNode();
+            retained = garbage.shardsByNode();
             List<String> names = cluster.nodeNames();
             names.forEach(name -> directories.put(name, cluster.roles().nodeDirectory(name)));
         }
@@ -86,7 +86,7 @@ class GarbageCollectionIT {
             ShardEngine.readIndex(one.getValue(), stored::add);
             assertThat(stored)
                     .as(one.getKey())
-                    .isEqualTo(kept.getOrDefault(new NodeId(one.getKey()), Set.of()));
+                    .isEqualTo(retained.getOrDefault(new NodeId(one.getKey()), Set.of()));
         }
     }
 

@@ -60,19 +60,19 @@ final class FalseSuspicionScenario {
 
     /** Returns whether every node has sent a heartbeat a few seconds after the given time. */
     private boolean allSentHeartbeats(long sinceMs) {
-        List<String> heard = new ArrayList<>();
+        List<String> observed = new ArrayList<>();
         EventTail<Heartbeat> tail =
                 new EventTail<>(log(), Topics.HEARTBEATS, EventTail.From.BEGINNING);
         try {
             tail.drain((_, atMs, heartbeat) -> {
                 if (atMs > sinceMs + 1_000L * NODE_SECONDS) {
-                    heard.add(heartbeat.node().value());
+                    observed.add(heartbeat.node().value());
                 }
             });
         } finally {
             tail.closeIdle();
         }
-        return heard.containsAll(cluster.nodeNames());
+        return observed.containsAll(cluster.nodeNames());
     }
 
     private List<NodeEvent> events() {

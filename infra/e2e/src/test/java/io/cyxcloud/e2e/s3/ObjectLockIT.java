@@ -86,9 +86,9 @@ class ObjectLockIT {
                                                                         .days(1)
                                                                         .build()))))
                 .join();
-        String kept = put("kept", 1);
+        String retained = put("kept", 1);
         assertThat(head("kept").objectLockMode()).isEqualTo(ObjectLockMode.COMPLIANCE);
-        assertRejected(403, () -> deleteBypassing("kept", kept));
+        assertRejected(403, () -> deleteBypassing("kept", retained));
         assertRejected(
                 409,
                 () ->

@@ -85,15 +85,17 @@ public final class RetentionBackstop implements AutoCloseable {
                 if (isOverdue(cursor.from(begin), nowMs)) {
                     ListOffsetsResultInfo first =
                             offset(admin, partition, OffsetSpec.forTimestamp(sinceMs));
-                    long kept =
+                    long retained =
                             first.offset() >= 0
                                             && first.timestamp() <= nowMs + RecordCursor.FUTURE_MS
                                     ? first.offset()
                                     : cursor.firstSince(
                                             Math.max(begin, first.offset()), sinceMs, nowMs);
                     LOG.info(
-                            "deleting the expired records of {} before offset {}", partition, kept);
-                    expired.put(partition, RecordsToDelete.beforeOffset(kept));
+                            "deleting the expired records of {} before offset {}",
+                            partition,
+                            retained);
+                    expired.put(partition, RecordsToDelete.beforeOffset(retained));
                 }
             }
             AdminFutures.get(admin.deleteRecords(expired).all());

@@ -33,11 +33,11 @@ final class PointInTimeView {
 
     /** Returns the time range that point-in-time queries can cover. */
     ObjectNode history() {
-        RetainedHistory kept = metadata.history();
+        RetainedHistory retained = metadata.history();
         return JsonNodeFactory.instance
                 .objectNode()
-                .put("fromMs", kept.fromMs())
-                .put("horizonMs", kept.horizonMs())
+                .put("fromMs", retained.fromMs())
+                .put("horizonMs", retained.horizonMs())
                 .put("nowMs", System.currentTimeMillis());
     }
 

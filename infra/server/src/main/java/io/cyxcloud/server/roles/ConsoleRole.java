@@ -26,7 +26,7 @@ final class ConsoleRole {
         Map<ConsoleAccessLevel, RootCredentials> keyPairs = keyPairs(config);
         CloseableStack parts = new CloseableStack();
         try {
-            StatusPoller pulse =
+            StatusPoller poller =
                     parts.add(
                             new StatusPoller(
                                     config, new ClusterMeters(parts.add(context.meters()))));
@@ -38,7 +38,7 @@ final class ConsoleRole {
                             config.console().port(),
                             keyPairs,
                             new ClusterApi(
-                                    pulse,
+                                    poller,
                                     events,
                                     new LogHistoryReader(context.kafka()),
                                     context.metadata(config),

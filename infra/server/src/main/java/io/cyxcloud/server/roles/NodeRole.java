@@ -149,8 +149,8 @@ final class NodeRole {
         long largest = 1;
         for (Path directory : directories) {
             try {
-                Path made = DurableFiles.createDirectories(directory.toAbsolutePath());
-                largest = Math.max(largest, Files.getFileStore(made).getTotalSpace());
+                Path created = DurableFiles.createDirectories(directory.toAbsolutePath());
+                largest = Math.max(largest, Files.getFileStore(created).getTotalSpace());
             } catch (IOException e) {
                 if (directories.size() == 1) {
                     throw e;

@@ -30,7 +30,7 @@ final class TransferListing {
             throws IOException {
         TransferListing listing = new TransferListing(place);
         switch (place) {
-            case Local(Path path) -> listing.walk(path);
+            case Local(Path path) -> listing.scan(path);
             case Remote remote -> {
                 Remote directory = remote.asDirectory();
                 endpoint.list(directory, item -> listing.add(directory, item));
@@ -46,7 +46,7 @@ final class TransferListing {
         }
     }
 
-    private void walk(Path root) throws IOException {
+    private void scan(Path root) throws IOException {
         if (!Files.exists(root)) {
             return;
         }

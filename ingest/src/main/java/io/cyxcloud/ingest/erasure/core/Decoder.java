@@ -25,7 +25,7 @@ final class Decoder {
     private static final int COEFFICIENT_BYTES = 128;
 
     /** The shards that are read and the shards that are computed from them. */
-    private record Pattern(BitSet sources, BitSet wanted) {}
+    private record Pattern(BitSet sources, BitSet requested) {}
 
     private final CodeFamily family;
     private final Matrix matrix;
@@ -63,17 +63,17 @@ final class Decoder {
     }
 
     /** Implements {@link ErasureCode#reconstruct}. */
-    void reconstruct(@Nullable MemorySegment[] shards, int[] wanted, MemorySegment[] outputs) {
+    void reconstruct(@Nullable MemorySegment[] shards, int[] requested, MemorySegment[] outputs) {
         if (shards.length != matrix.rowCount()) {
             throw new IllegalArgumentException(
                     "expected " + matrix.rowCount() + " shards but got " + shards.length);
         }
-        Shards.requireCount("output", outputs, wanted.length);
-        BitSet wantedSet = requireMissing(shards, wanted);
-        if (wanted.length == 0) {
+        Shards.requireCount("output", outputs, requested.length);
+        BitSet requestedSet = requireMissing(shards, requested);
+        if (requested.length == 0) {
             return;
         }
-        BitSet sources = sources(shards, wanted);
+        BitSet sources = sources(shards, requested);
         MemorySegment[] inputs = new MemorySegment[sources.cardinality()];
         int count = 0;
         for (int index = 0; index < shards.length; index++) {
@@ -84,18 +84,18 @@ final class Decoder {
         }
         long size = Shards.requireSameSize(inputs[0].byteSize(), inputs, outputs);
         Multiplication decoding =
-                cache.get(new Pattern(sources, wantedSet), _ -> decoding(sources, wanted));
+                cache.get(new Pattern(sources, requestedSet), _ -> decoding(sources, requested));
         decoding.run(inputs, outputs, 0, size, false);
     }
 
     /** Returns the fewest available shards from which all wanted shards can be computed. */
-    private BitSet sources(@Nullable MemorySegment[] shards, int[] wanted) {
+    private BitSet sources(@Nullable MemorySegment[] shards, int[] requested) {
         BitSet available = new BitSet(shards.length);
         for (int index = 0; index < shards.length; index++) {
             available.set(index, shards[index] != null);
         }
         BitSet sources = new BitSet(shards.length);
-        for (int index : wanted) {
+        for (int index : requested) {
             sources.or(
                     family.sources(index, sources, available)
                             .orElseThrow(() ->
@@ -111,17 +111,18 @@ final class Decoder {
      * cover only the data shards of one local group; their number then equals the number of those
      * data shards.
      */
-    private Multiplication decoding(BitSet sources, int[] wanted) {
+    private Multiplication decoding(BitSet sources, int[] requested) {
         Matrix rows = matrix.rows(sources.stream().toArray());
         int[] data = rows.usedColumns();
         Matrix fromSources = rows.columns(data).inverse();
-        return coder.prepare(Coefficients.of(matrix.rows(wanted).columns(data).times(fromSources)));
+        return coder.prepare(
+                Coefficients.of(matrix.rows(requested).columns(data).times(fromSources)));
     }
 
-    private static BitSet requireMissing(@Nullable MemorySegment[] shards, int[] wanted) {
+    private static BitSet requireMissing(@Nullable MemorySegment[] shards, int[] requested) {
         BitSet set = new BitSet(shards.length);
         int previous = -1;
-        for (int index : wanted) {
+        for (int index : requested) {
             if (index <= previous || index >= shards.length) {
                 throw new IllegalArgumentException("wanted shards are not ascending indexes");
             }

@@ -44,9 +44,9 @@ public sealed interface ErasureCode permits ReedSolomon, LocalReconstruction {
      * Computes the wanted data or parity shards from as few available shards as possible.
      *
      * @param shards all shards by index; null for a missing shard
-     * @param wanted indexes of missing shards, ascending
-     * @param outputs the destinations, in the order of {@code wanted}
+     * @param requested indexes of missing shards, ascending
+     * @param outputs the destinations, in the order of {@code requested}
      * @throws IllegalArgumentException if the available shards are not enough
      */
-    void reconstruct(@Nullable MemorySegment[] shards, int[] wanted, MemorySegment[] outputs);
+    void reconstruct(@Nullable MemorySegment[] shards, int[] requested, MemorySegment[] outputs);
 }

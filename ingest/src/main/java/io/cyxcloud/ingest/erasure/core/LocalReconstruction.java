@@ -120,7 +120,7 @@ public final class LocalReconstruction implements ErasureCode {
 
     @Override
     public void reconstruct(
-            @Nullable MemorySegment[] shards, int[] wanted, MemorySegment[] outputs) {
-        decoder.reconstruct(shards, wanted, outputs);
+            @Nullable MemorySegment[] shards, int[] requested, MemorySegment[] outputs) {
+        decoder.reconstruct(shards, requested, outputs);
     }
 }

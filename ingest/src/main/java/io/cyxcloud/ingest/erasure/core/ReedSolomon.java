@@ -81,8 +81,8 @@ public final class ReedSolomon implements ErasureCode {
 
     @Override
     public void reconstruct(
-            @Nullable MemorySegment[] shards, int[] wanted, MemorySegment[] outputs) {
-        decoder.reconstruct(shards, wanted, outputs);
+            @Nullable MemorySegment[] shards, int[] requested, MemorySegment[] outputs) {
+        decoder.reconstruct(shards, requested, outputs);
     }
 
     /**

@@ -195,17 +195,17 @@ class ReedSolomonTest {
     }
 
     private void assertRebuilds(
-            ReedSolomon rs, MemorySegment[] shards, int[] missing, int[] wanted) {
+            ReedSolomon rs, MemorySegment[] shards, int[] missing, int[] requested) {
         @Nullable MemorySegment[] present = new @Nullable MemorySegment[shards.length];
         System.arraycopy(shards, 0, present, 0, shards.length);
         for (int index : missing) {
             present[index] = null;
         }
-        MemorySegment[] outputs = segments(wanted.length, (int) shards[0].byteSize());
-        rs.reconstruct(present, wanted, outputs);
-        for (int i = 0; i < wanted.length; i++) {
-            assertThat(outputs[i].mismatch(shards[wanted[i]]))
-                    .as("shard %d of missing %s", wanted[i], Arrays.toString(missing))
+        MemorySegment[] outputs = segments(requested.length, (int) shards[0].byteSize());
+        rs.reconstruct(present, requested, outputs);
+        for (int i = 0; i < requested.length; i++) {
+            assertThat(outputs[i].mismatch(shards[requested[i]]))
+                    .as("shard %d of missing %s", requested[i], Arrays.toString(missing))
                     .isEqualTo(-1);
         }
     }

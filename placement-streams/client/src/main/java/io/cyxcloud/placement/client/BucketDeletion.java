@@ -54,10 +54,10 @@ final class BucketDeletion {
 
     BucketReply delete(String name, Deadline deadline) {
         DeletionId deletion = new DeletionId(UUID.randomUUID());
-        BucketReply begun =
+        BucketReply started =
                 commands.execute(
                         new BeginBucketDeletion(newId(), name, deletion, clock.millis()), deadline);
-        return switch (begun) {
+        return switch (started) {
             case BucketRejected rejected -> rejected;
             case BucketDone(var row) -> decide(name, row.bucket(), deletion, deadline);
         };

@@ -104,9 +104,9 @@ public final class PointInTimeRestore {
      */
     public PointInTimeRestore(
             Metadata metadata, BucketRow bucket, String prefix, long timeMs, Supplier<UUID> ids) {
-        RetainedHistory kept = metadata.history();
-        if (timeMs < kept.fromMs()) {
-            throw new OutOfHistoryException(kept.fromMs());
+        RetainedHistory retained = metadata.history();
+        if (timeMs < retained.fromMs()) {
+            throw new OutOfHistoryException(retained.fromMs());
         }
         if (timeMs < bucket.createdMs()) {
             throw new IllegalArgumentException(
@@ -117,7 +117,7 @@ public final class PointInTimeRestore {
         this.prefix = prefix;
         this.timeMs = timeMs;
         // A version that was current at timeMs cannot have been released before timeMs.
-        this.untilMs = timeMs + kept.horizonMs();
+        this.untilMs = timeMs + retained.horizonMs();
         this.ids = ids;
     }
 

@@ -98,7 +98,7 @@ class BucketDeletionTest {
     void noAcknowledgedObjectIsLost() throws Exception {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             int deleted = 0;
-            int kept = 0;
+            int retained = 0;
             for (int round = 0; round < 200; round++) {
                 String name = "b" + round;
                 BucketId bucket = create(name);
@@ -122,14 +122,14 @@ class BucketDeletionTest {
                     assertThat(written).as(replies.toString()).isEqualTo(3);
                     assertThat(metadata.list(new ListQuery(bucket, "", "", "", 10)).entries())
                             .hasSize(3);
-                    kept++;
+                    retained++;
                 } else {
                     assertThat(written).as(replies.toString()).isZero();
                     assertThat(replies.stream().filter(BucketDone.class::isInstance)).hasSize(1);
                     deleted++;
                 }
             }
-            assertThat(deleted + kept).isEqualTo(200);
+            assertThat(deleted + retained).isEqualTo(200);
         }
     }
 

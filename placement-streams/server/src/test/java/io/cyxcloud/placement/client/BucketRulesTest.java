@@ -107,13 +107,13 @@ class BucketRulesTest {
     void retainedVersionIsAlwaysVisible() {
         createBucket();
         var _ = metadata.execute(versioning(BucketVersioning.ENABLED));
-        VersionName kept = put("k");
+        VersionName retained = put("k");
         AtomicBoolean done = new AtomicBoolean();
         CompletableFuture<Integer> reads =
                 CompletableFuture.supplyAsync(() -> {
                     int count = 0;
                     while (!done.get()) {
-                        FoundVersion found = metadata.find(bucket, "k", kept);
+                        FoundVersion found = metadata.find(bucket, "k", retained);
                         assertBytes(found);
                         FoundVersion current = metadata.find(bucket, "k", null);
                         assertBytes(current);
@@ -122,7 +122,7 @@ class BucketRulesTest {
                                                         new VersionsQuery(
                                                                 bucket, "", "", "", null, 10))
                                                 .entries())
-                                .anyMatch(entry -> entry.name().equals(kept));
+                                .anyMatch(entry -> entry.name().equals(retained));
                         count++;
                     }
                     return count;
@@ -160,8 +160,8 @@ class BucketRulesTest {
         return requireNonNull(written.name());
     }
 
-    private SetBucketVersioning versioning(BucketVersioning wanted) {
-        return new SetBucketVersioning(command(), "b", wanted, 1, bucket);
+    private SetBucketVersioning versioning(BucketVersioning requested) {
+        return new SetBucketVersioning(command(), "b", requested, 1, bucket);
     }
 
     private static CommandId command() {

@@ -225,18 +225,19 @@ class VersionModelTest {
                     .isInstanceOf(BucketDone.class);
             return;
         }
-        BucketVersioning wanted =
+        BucketVersioning requested =
                 random.nextBoolean() ? BucketVersioning.ENABLED : BucketVersioning.SUSPENDED;
         var reply =
                 metadata.execute(
-                        new SetBucketVersioning(command(), bucket.name, wanted, nowMs, bucket.id));
-        if (bucket.lock && wanted == BucketVersioning.SUSPENDED) {
+                        new SetBucketVersioning(
+                                command(), bucket.name, requested, nowMs, bucket.id));
+        if (bucket.lock && requested == BucketVersioning.SUSPENDED) {
             assertThat(((BucketRejected) reply).reason())
                     .as(seedHint())
                     .isEqualTo(Rejection.INVALID_BUCKET_STATE);
         } else {
             assertThat(reply).as(seedHint()).isInstanceOf(BucketDone.class);
-            bucket.versioning = wanted;
+            bucket.versioning = requested;
         }
         assertThat(metadata.rules(bucket.name).orElseThrow().versioning())
                 .as(seedHint())
@@ -440,12 +441,18 @@ class VersionModelTest {
 
     private void retain(Bucket bucket, String key) {
         Target target = target(bucket, key);
-        Retention wanted = random.nextInt(4) == 0 ? null : retention();
+        Retention requested = random.nextInt(4) == 0 ? null : retention();
         boolean bypass = random.nextBoolean();
         ObjectReply reply =
                 metadata.execute(
                         new SetObjectRetention(
-                                command(), bucket.id, key, target.name(), wanted, bypass, nowMs));
+                                command(),
+                                bucket.id,
+                                key,
+                                target.name(),
+                                requested,
+                                bypass,
+                                nowMs));
         if (!bucket.lock) {
             assertRejected(reply, Rejection.LOCK_NOT_ENABLED);
             return;
@@ -456,13 +463,13 @@ class VersionModelTest {
                 now != null
                         && now.untilMs() > nowMs
                         && !(bypass && now.mode() == LockMode.GOVERNANCE)
-                        && (wanted == null
-                                || wanted.mode() != now.mode()
-                                || wanted.untilMs() < now.untilMs());
+                        && (requested == null
+                                || requested.mode() != now.mode()
+                                || requested.untilMs() < now.untilMs());
         if (rejected) {
             assertRejected(reply, Rejection.OBJECT_LOCKED);
         } else if (isObject(target, reply)) {
-            requireNonNull(version).retention = wanted;
+            requireNonNull(version).retention = requested;
         }
     }
 

@@ -93,7 +93,8 @@ class DrainTopologyTest {
         assertThat(topology.read(Topics.CHUNK_EVENTS))
                 .singleElement()
                 .isInstanceOfSatisfying(
-                        ShardsDraining.class, leaving -> assertThat(leaving.draining()).isEmpty());
+                        ShardsDraining.class,
+                        draining -> assertThat(draining.draining()).isEmpty());
         assertThat(topology.read(Topics.NODE_EVENTS))
                 .singleElement()
                 .isInstanceOf(NodeOffline.class);

@@ -56,8 +56,8 @@ class LostTailModelTest {
     void releasesOfLostCommandsStopTime() {
         overwrite(2 + random.nextInt(20));
         publish(derive(objectFold()));
-        int kept = random.nextInt(commands.entries.size());
-        commands.entries.subList(kept, commands.entries.size()).clear();
+        int retained = random.nextInt(commands.entries.size());
+        commands.entries.subList(retained, commands.entries.size()).clear();
         FoldTask reverted = objectFold();
         var _ = derive(reverted);
 

@@ -82,9 +82,9 @@ class CoalescingStoreTest {
                 }
             }
             if (random.nextInt(100) == 0) {
-                var begun = store.all();
+                var started = store.all();
                 store.flushCache();
-                assertThat(rows(begun)).as(hint).isEqualTo(rows(model.all()));
+                assertThat(rows(started)).as(hint).isEqualTo(rows(model.all()));
                 assertThat(delegate.dump()).as(hint).isEqualTo(model.dump());
             }
         }

@@ -252,8 +252,8 @@ public final class AwsChunkedDecoder {
         trailerVerified = true;
     }
 
-    private static void expect(byte actual, char wanted) {
-        if (actual != wanted) {
+    private static void expect(byte actual, char requested) {
+        if (actual != requested) {
             throw malformed("a chunk does not end with a line break");
         }
     }

@@ -70,13 +70,13 @@ public final class InventorySchedule {
                 byBucket.entrySet().stream()
                         .flatMap(of ->
                                 of.getValue().inventories().byId().values().stream()
-                                        .filter(kept -> kept.configuration().enabled())
-                                        .map(kept ->
+                                        .filter(retained -> retained.configuration().enabled())
+                                        .map(retained ->
                                                 new DueReport(
                                                         of.getKey(),
                                                         of.getValue().bucket(),
-                                                        kept.configuration(),
-                                                        kept.dueMs(nowMs))))
+                                                        retained.configuration(),
+                                                        retained.dueMs(nowMs))))
                         .filter(due -> due.atMs() > lastFinishedMs.getOrDefault(key(due), -1L))
                         .min(Comparator.comparingLong(DueReport::atMs));
         return next.orElse(null);

@@ -64,7 +64,7 @@ public final class NotificationParser {
                         case "CloudFunctionConfiguration", "EventBridgeConfiguration" ->
                                 throw S3Error.NOT_IMPLEMENTED.failure(
                                         "Only topics and queues are supported as notification"
-                                            + " destinations");
+                                                + " destinations");
                         default -> throw S3Error.MALFORMED_XML.failure();
                     };
             requireNoConflict(rule, rules);
@@ -135,7 +135,7 @@ public final class NotificationParser {
     }
 
     /** Returns the value of the named filter rule, or null if there is none. */
-    private static @Nullable String filter(@Nullable XmlElement names, String wanted) {
+    private static @Nullable String filter(@Nullable XmlElement names, String requested) {
         String found = null;
         for (XmlElement rule : names == null ? List.<XmlElement>of() : names.children()) {
             String name = rule.childText("Name");
@@ -151,10 +151,11 @@ public final class NotificationParser {
                 throw S3Error.INVALID_ARGUMENT.failure(
                         "filter rule value cannot exceed " + FILTER_LENGTH_MAX + " characters");
             }
-            if (name.equalsIgnoreCase(wanted)) {
+            if (name.equalsIgnoreCase(requested)) {
                 if (found != null) {
                     throw S3Error.INVALID_ARGUMENT.failure(
-                            "Cannot specify more than one %s rule in a filter.".formatted(wanted));
+                            "Cannot specify more than one %s rule in a filter."
+                                    .formatted(requested));
                 }
                 found = value;
             }

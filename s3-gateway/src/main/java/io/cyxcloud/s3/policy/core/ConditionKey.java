@@ -55,11 +55,11 @@ public enum ConditionKey {
 
     /** Returns the key with this name, or null if it is unknown. */
     static @Nullable ConditionKey of(String name) {
-        String wanted = name.toLowerCase(Locale.ROOT);
+        String requested = name.toLowerCase(Locale.ROOT);
         for (ConditionKey key : values()) {
             if (key.isParameterized()
-                    ? key.matches(wanted) && !key.tag(name).isEmpty()
-                    : wanted.equals(key.lowerCase)) {
+                    ? key.matches(requested) && !key.tag(name).isEmpty()
+                    : requested.equals(key.lowerCase)) {
                 return key;
             }
         }
@@ -75,8 +75,8 @@ public enum ConditionKey {
         return lowerCase.startsWith(":");
     }
 
-    private boolean matches(String wanted) {
-        return isPerIssuer() ? wanted.endsWith(lowerCase) : wanted.startsWith(lowerCase);
+    private boolean matches(String requested) {
+        return isPerIssuer() ? requested.endsWith(lowerCase) : requested.startsWith(lowerCase);
     }
 
     /**

@@ -100,19 +100,21 @@ enum ConditionOperator {
     }
 
     private static @Nullable ValueTest bool(String expected) {
-        String wanted = expected.toLowerCase(Locale.ROOT);
-        return wanted.equals("true") || wanted.equals("false") ? wanted::equalsIgnoreCase : null;
+        String requested = expected.toLowerCase(Locale.ROOT);
+        return requested.equals("true") || requested.equals("false")
+                ? requested::equalsIgnoreCase
+                : null;
     }
 
     private static @Nullable ValueTest arn(String expected) {
-        String[] wanted = expected.split(":", ARN_PARTS);
-        return wanted.length < ARN_PARTS
+        String[] requested = expected.split(":", ARN_PARTS);
+        return requested.length < ARN_PARTS
                 ? null
                 : actual -> {
                     String[] parts = actual.split(":", ARN_PARTS);
                     boolean same = parts.length == ARN_PARTS;
                     for (int i = 0; same && i < ARN_PARTS; i++) {
-                        same = new Glob(wanted[i]).matches(parts[i]);
+                        same = new Glob(requested[i]).matches(parts[i]);
                     }
                     return same;
                 };
@@ -129,18 +131,18 @@ enum ConditionOperator {
     }
 
     private static @Nullable ValueTest number(String expected, IntPredicate order) {
-        BigDecimal wanted = number(expected);
-        return wanted == null ? null : actual -> compared(number(actual), wanted, order);
+        BigDecimal requested = number(expected);
+        return requested == null ? null : actual -> compared(number(actual), requested, order);
     }
 
     private static @Nullable ValueTest date(String expected, IntPredicate order) {
-        Instant wanted = instant(expected);
-        return wanted == null ? null : actual -> compared(instant(actual), wanted, order);
+        Instant requested = instant(expected);
+        return requested == null ? null : actual -> compared(instant(actual), requested, order);
     }
 
     private static <T extends Comparable<T>> @Nullable Boolean compared(
-            @Nullable T actual, T wanted, IntPredicate order) {
-        return actual == null ? null : Boolean.valueOf(order.test(actual.compareTo(wanted)));
+            @Nullable T actual, T requested, IntPredicate order) {
+        return actual == null ? null : Boolean.valueOf(order.test(actual.compareTo(requested)));
     }
 
     private static @Nullable BigDecimal number(String text) {

@@ -9,16 +9,15 @@ record Glob(String pattern) {
         int p = 0;
         int t = 0;
         int star = -1;
-        int resume =
-                0; // the text position to backtrack to when the last star consumes one more
-                   // character
+        int resume = 0; // the text position to backtrack to when the last star consumes one more
+        // character
         while (t < text.length()) {
-            char wanted = p < pattern.length() ? pattern.charAt(p) : 0;
+            char requested = p < pattern.length() ? pattern.charAt(p) : 0;
             boolean inPattern = p < pattern.length();
-            if (inPattern && wanted == '*') {
+            if (inPattern && requested == '*') {
                 star = p++;
                 resume = t;
-            } else if (inPattern && (wanted == '?' || wanted == text.charAt(t))) {
+            } else if (inPattern && (requested == '?' || requested == text.charAt(t))) {
                 p++;
                 t++;
             } else if (star >= 0) {

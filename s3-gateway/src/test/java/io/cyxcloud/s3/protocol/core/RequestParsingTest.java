@@ -451,9 +451,9 @@ class RequestParsingTest {
         "'deflate, aws-chunked, gzip', 'deflate, gzip'",
         "aws-chunked,"
     })
-    void stripsAwsChunkedFromContentEncoding(String sent, String kept) {
+    void stripsAwsChunkedFromContentEncoding(String sent, String retained) {
         Headers headers = Headers.of(Map.of("content-encoding", sent));
-        assertThat(ObjectHeaders.of(headers).system().get("content-encoding")).isEqualTo(kept);
+        assertThat(ObjectHeaders.of(headers).system().get("content-encoding")).isEqualTo(retained);
     }
 
     @ParameterizedTest

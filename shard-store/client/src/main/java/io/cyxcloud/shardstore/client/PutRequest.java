@@ -19,7 +19,7 @@ final class PutRequest extends Request<Void> {
     private final ByteBuf payload;
     private final Bytes blake3;
     private DataPump.@Nullable Body body;
-    private boolean begun;
+    private boolean started;
     private boolean payloadReleased;
     private boolean outcomeKnown;
     private @Nullable ShardException failure;
@@ -33,7 +33,7 @@ final class PutRequest extends Request<Void> {
 
     @Override
     void begin(FrameLane on) {
-        begun = true;
+        started = true;
         on.send(new Frame.PutBegin(id, shard, costBytes, blake3));
         body = on.pump().send(id, payload, this::onBodyReleased);
         on.pump().pump();
@@ -56,7 +56,7 @@ final class PutRequest extends Request<Void> {
     void complete(@Nullable ShardException cause) {
         outcomeKnown = true;
         failure = cause;
-        if (!begun) {
+        if (!started) {
             payload.release();
             payloadReleased = true;
         } else if (body != null) {

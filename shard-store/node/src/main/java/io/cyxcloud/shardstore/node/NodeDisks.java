@@ -151,7 +151,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         NodeDisk disk;
         try {
             disk =
-                    lookUp(id)
+                    lookup(id)
                             .holder()
                             .orElseGet(
                                     () -> putsInFlight.computeIfAbsent(id, shard -> chooseDisk()));
@@ -167,7 +167,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     public CompletableFuture<Void> delete(ShardId id) {
         Optional<NodeDisk> disk;
         try {
-            disk = lookUp(id).holderOrThrow();
+            disk = lookup(id).holderOrThrow();
         } catch (ShardException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -180,7 +180,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
 
     /** Reads a range of a shard from its disk. See {@link ShardEngine#read}. */
     public ShardSlice read(ShardId id, int offset, int lengthBytes) {
-        return lookUp(id)
+        return lookup(id)
                 .holderOrThrow()
                 .orElse(activeDisks().getFirst()) // throws NOT_FOUND
                 .engine()
@@ -190,7 +190,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     /** Looks up a shard on all disks. See {@link ShardEngine#stat}. */
     @Override
     public Optional<ShardStat> stat(ShardId id) {
-        return lookUp(id).holderOrThrow().flatMap(disk -> disk.engine().stat(id));
+        return lookup(id).holderOrThrow().flatMap(disk -> disk.engine().stat(id));
     }
 
     /**
@@ -251,7 +251,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         }
     }
 
-    private ShardLookup lookUp(ShardId id) {
+    private ShardLookup lookup(ShardId id) {
         List<NodeDisk> active = activeDisks();
         if (disks.size() == 1) {
             return new ShardLookup(Optional.of(disks.getFirst()), null);

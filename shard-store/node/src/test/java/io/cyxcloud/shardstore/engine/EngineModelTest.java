@@ -176,16 +176,16 @@ final class EngineModelTest {
      */
     private void tear(Path before) throws IOException {
         List<Path> now = TestDirectories.segments(directory);
-        int kept = TestDirectories.segments(before).size();
-        long durable = Files.size(TestDirectories.segment(before, kept - 1L));
-        int last = kept - 1 + random.nextInt(now.size() - kept + 1);
-        for (int segment = kept - 1; segment <= last; segment++) {
+        int retained = TestDirectories.segments(before).size();
+        long durable = Files.size(TestDirectories.segment(before, retained - 1L));
+        int last = retained - 1 + random.nextInt(now.size() - retained + 1);
+        for (int segment = retained - 1; segment <= last; segment++) {
             Path target = TestDirectories.segment(before, segment);
             Files.deleteIfExists(target);
             Files.copy(TestDirectories.segment(directory, segment), target);
         }
         Path torn = TestDirectories.segment(before, last);
-        long from = last == kept - 1 ? durable : 0;
+        long from = last == retained - 1 ? durable : 0;
         long size = Files.size(torn);
         if (size > from && random.nextBoolean()) {
             TestDirectories.truncate(torn, from + random.nextLong(size - from));

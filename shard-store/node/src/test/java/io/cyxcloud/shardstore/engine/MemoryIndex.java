@@ -80,8 +80,8 @@ final class MemoryIndex implements ShardIndex, IndexSource {
     }
 
     void powerOn(Random random) {
-        int kept = random.nextInt(unflushed.size() + 1);
-        unflushed.subList(0, kept).forEach(change -> change.accept(durable));
+        int retained = random.nextInt(unflushed.size() + 1);
+        unflushed.subList(0, retained).forEach(change -> change.accept(durable));
         unflushed.clear();
         visible = durable.copy();
     }

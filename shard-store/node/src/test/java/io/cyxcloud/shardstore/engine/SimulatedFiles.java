@@ -92,13 +92,13 @@ public final class SimulatedFiles implements SegmentFiles {
             sizeBytes = durableBytes;
             for (Write write : unsynced) {
                 for (int from = 0; from < write.bytes.length; from += PAGE) {
-                    boolean kept =
+                    boolean retained =
                             switch (fate) {
                                 case LOST -> false;
                                 case KEPT -> true;
                                 case RANDOM -> random.nextBoolean();
                             };
-                    if (kept) {
+                    if (retained) {
                         put(write.offset + from, write.bytes, from, PAGE);
                     }
                 }

@@ -77,8 +77,8 @@ public final class TestDirectories {
     }
 
     private static List<Path> tree(Path root) throws IOException {
-        try (var walk = Files.walk(root)) {
-            return walk.sorted(Comparator.naturalOrder()).toList();
+        try (var scan = Files.walk(root)) {
+            return scan.sorted(Comparator.naturalOrder()).toList();
         }
     }
 }

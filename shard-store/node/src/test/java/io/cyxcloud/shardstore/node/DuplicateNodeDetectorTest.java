@@ -48,26 +48,26 @@ final class DuplicateNodeDetectorTest {
 
     @Test
     void ignoresSingleLateHeartbeat() {
-        DuplicateNodeDetector rivals = new DuplicateNodeDetector(Set.of(SELF), 0);
-        assertThat(rivals.observe(heartbeat(at(900, 7001), 44))).isEmpty();
-        assertThat(rivals.observe(heartbeat(at(900, 7001), 44))).isEmpty();
-        assertThat(rivals.observe(heartbeat(at(800, 7001), 45))).isEmpty();
+        DuplicateNodeDetector detector = new DuplicateNodeDetector(Set.of(SELF), 0);
+        assertThat(detector.observe(heartbeat(at(900, 7001), 44))).isEmpty();
+        assertThat(detector.observe(heartbeat(at(900, 7001), 44))).isEmpty();
+        assertThat(detector.observe(heartbeat(at(800, 7001), 45))).isEmpty();
     }
 
     @Test
     void detectsDuplicateAfterTwoHeartbeats() {
-        DuplicateNodeDetector rivals = new DuplicateNodeDetector(Set.of(SELF), 0);
-        assertThat(rivals.observe(heartbeat(at(900, 7009), 44))).isEmpty();
-        assertThat(rivals.observe(heartbeat(SELF, 1))).isEmpty();
-        assertThat(rivals.observe(heartbeat(at(900, 7009), 45))).contains(at(900, 7009));
+        DuplicateNodeDetector detector = new DuplicateNodeDetector(Set.of(SELF), 0);
+        assertThat(detector.observe(heartbeat(at(900, 7009), 44))).isEmpty();
+        assertThat(detector.observe(heartbeat(SELF, 1))).isEmpty();
+        assertThat(detector.observe(heartbeat(at(900, 7009), 45))).contains(at(900, 7009));
     }
 
     @Test
     void ignoresSelfAndPredecessor() {
-        DuplicateNodeDetector rivals = new DuplicateNodeDetector(Set.of(SELF), 900);
+        DuplicateNodeDetector detector = new DuplicateNodeDetector(Set.of(SELF), 900);
         for (long sequence = 1; sequence < 5; sequence++) {
-            assertThat(rivals.observe(heartbeat(SELF, sequence))).isEmpty();
-            assertThat(rivals.observe(heartbeat(at(900, 7001), sequence))).isEmpty();
+            assertThat(detector.observe(heartbeat(SELF, sequence))).isEmpty();
+            assertThat(detector.observe(heartbeat(at(900, 7001), sequence))).isEmpty();
         }
     }
 

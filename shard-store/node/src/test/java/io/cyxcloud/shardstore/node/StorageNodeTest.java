@@ -331,9 +331,9 @@ final class StorageNodeTest {
         await().atMost(TIMEOUT).until(() -> eventLog.heartbeats.size() >= 3);
         node.close();
 
-        List<Heartbeat> beats = List.copyOf(eventLog.heartbeats);
-        assertThat(beats).extracting(Heartbeat::sequence).startsWith(1L, 2L, 3L);
-        Heartbeat first = beats.getFirst();
+        List<Heartbeat> heartbeats = List.copyOf(eventLog.heartbeats);
+        assertThat(heartbeats).extracting(Heartbeat::sequence).startsWith(1L, 2L, 3L);
+        Heartbeat first = heartbeats.getFirst();
         assertThat(first.node()).isEqualTo(ID);
         assertThat(first.capacityBytes()).isEqualTo(1L << 40);
         assertThat(first.requestsInFlight()).isEqualTo(3);
@@ -364,7 +364,7 @@ final class StorageNodeTest {
             await().atMost(TIMEOUT)
                     .until(() ->
                             eventLog.heartbeats.stream()
-                                            .filter(beat -> beat.endpoint().equals(relay))
+                                            .filter(heartbeat -> heartbeat.endpoint().equals(relay))
                                             .count()
                                     > 2);
         }
@@ -581,8 +581,8 @@ final class StorageNodeTest {
 
         assertThat(second.duplicateDetected().get(10, TimeUnit.SECONDS)).contains("127.0.0.1:7001");
 
-        int beats = eventLog.heartbeats.size();
-        await().atMost(TIMEOUT).until(() -> eventLog.heartbeats.size() > beats + 2);
+        int heartbeats = eventLog.heartbeats.size();
+        await().atMost(TIMEOUT).until(() -> eventLog.heartbeats.size() > heartbeats + 2);
         assertThat(eventLog.heartbeats.getLast().endpoint().port()).isEqualTo(7001);
         assertThat(node.duplicateDetected()).isNotDone();
         put(1);

@@ -331,14 +331,14 @@ class RelayTest {
     }
 
     private ShardClient client(TlsFiles tls) throws IOException {
-        ShardClient made =
+        ShardClient created =
                 new ShardClient(
                         ShardClientConfig.standard(),
                         tls,
                         threads,
                         TransportConfig.of(Transport.TCP));
-        open.add(made);
-        return made;
+        open.add(created);
+        return created;
     }
 
     private CompletableFuture<Void> put(NodeEndpoint endpoint, int number, byte[] bytes) {

@@ -23,14 +23,14 @@ import java.util.function.Predicate;
 public final class ClosedDays {
     private record Closing(CommandId command, Day day) {}
 
-    private final Predicate<Day> wanted;
+    private final Predicate<Day> requested;
     private final Map<Closing, List<AccountUsage>> open = new HashMap<>();
     private final NavigableMap<Day, DayClosed> closed = new TreeMap<>();
     private final NavigableMap<Day, UsageStatement> statements = new TreeMap<>();
 
     /** Creates a fold that keeps the lines of wanted days only. */
-    public ClosedDays(Predicate<Day> wanted) {
-        this.wanted = wanted;
+    public ClosedDays(Predicate<Day> requested) {
+        this.requested = requested;
     }
 
     /** Applies the next event in log order. */
@@ -38,14 +38,14 @@ public final class ClosedDays {
         Closing closing = new Closing(event.commandId(), event.day());
         switch (event) {
             case UsageRecorded stated -> {
-                if (wanted.test(stated.day()) && !closed.containsKey(stated.day())) {
+                if (requested.test(stated.day()) && !closed.containsKey(stated.day())) {
                     open.computeIfAbsent(closing, _ -> new ArrayList<>()).add(stated.usage());
                 }
             }
             case DayClosed end -> {
                 List<AccountUsage> lines =
                         Optional.ofNullable(open.remove(closing)).orElse(List.of());
-                if (closed.putIfAbsent(end.day(), end) == null && wanted.test(end.day())) {
+                if (closed.putIfAbsent(end.day(), end) == null && requested.test(end.day())) {
                     requireComplete(end, lines);
                     statements.put(end.day(), new UsageStatement(end.day(), lines));
                 }

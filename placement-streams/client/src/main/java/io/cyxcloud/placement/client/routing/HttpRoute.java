@@ -42,22 +42,22 @@ public final class HttpRoute implements MetadataRoute {
 
     @Override
     public MetadataResponse query(MetadataQuery query, Duration within) {
-        return ask(query, false, within);
+        return query(query, false, within);
     }
 
     @Override
     public MetadataResponse queryStaleOk(MetadataQuery query, Duration within) {
-        return ask(query, true, within);
+        return query(query, true, within);
     }
 
-    private MetadataResponse ask(MetadataQuery query, boolean staleOk, Duration within) {
+    private MetadataResponse query(MetadataQuery query, boolean staleOk, Duration within) {
         long untilNs = System.nanoTime() + within.toNanos();
         Optional<QueryEndpoint> owner =
                 owners.owner(query.table(), query.partition(), staleOk, untilNs);
         if (owner.isEmpty()) {
             return new NotOwnerResponse(query.partition());
         }
-        MetadataResponse response = ask(owner.get(), query, staleOk, untilNs);
+        MetadataResponse response = query(owner.get(), query, staleOk, untilNs);
         if (response instanceof NotOwnerResponse || response instanceof UnavailableResponse) {
             owners.invalidate(query.table(), query.partition(), owner.get());
         }
@@ -69,7 +69,7 @@ public final class HttpRoute implements MetadataRoute {
         client.close();
     }
 
-    private MetadataResponse ask(
+    private MetadataResponse query(
             QueryEndpoint owner, MetadataQuery query, boolean staleOk, long untilNs) {
         long remainingMs = (untilNs - System.nanoTime()) / 1_000_000;
         if (remainingMs < 1) {

@@ -67,8 +67,8 @@ final class OwnerDirectory {
      */
     Optional<QueryEndpoint> owner(
             MetadataTable table, int partition, boolean staleOk, long untilNs) {
-        Partition wanted = new Partition(table, partition);
-        QueryEndpoint known = known(wanted, staleOk);
+        Partition requested = new Partition(table, partition);
+        QueryEndpoint known = known(requested, staleOk);
         if (known == null) {
             Discovery discovery =
                     discoveries.compute(
@@ -77,7 +77,7 @@ final class OwnerDirectory {
                                     running == null || running.finished.isDone()
                                             ? new Discovery(table)
                                             : running);
-            known = discovery.await(wanted, staleOk, untilNs);
+            known = discovery.await(requested, staleOk, untilNs);
         }
         return Optional.ofNullable(known);
     }
@@ -142,24 +142,26 @@ final class OwnerDirectory {
                     });
         }
 
-        @Nullable QueryEndpoint await(Partition wanted, boolean staleOk, long untilNs) {
+        @Nullable QueryEndpoint await(Partition requested, boolean staleOk, long untilNs) {
             long remainingNs = Math.min(untilNs - System.nanoTime(), DISCOVERY_TIMEOUT.toNanos());
             CompletableFuture<Void> signal =
-                    signalFor(staleOk ? staleOwnerSignals : ownerSignals, wanted);
+                    signalFor(staleOk ? staleOwnerSignals : ownerSignals, requested);
             QueryEndpoint known =
-                    known(wanted, staleOk); // the response may have arrived before the wait began
+                    known(
+                            requested,
+                            staleOk); // the response may have arrived before the wait began
             if (known != null || remainingNs <= 0) {
                 return known;
             }
             try {
                 CompletableFuture.anyOf(signal, finished).get(remainingNs, TimeUnit.NANOSECONDS);
             } catch (ExecutionException | TimeoutException e) {
-                return known(wanted, staleOk);
+                return known(requested, staleOk);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return null;
             }
-            return known(wanted, staleOk);
+            return known(requested, staleOk);
         }
 
         private void onReport(QueryEndpoint from, OwnedPartition one) {

@@ -101,8 +101,8 @@ final class ChunkRows {
                             health("below quorum", missing.storedCount(), null, at);
                     case ChunkReleased _ -> health("released", null, null, at);
                     case ChunkLost _ -> new Cell[] {Tables.HEALTH.is("lost")};
-                    case ShardsDraining leaving ->
-                            new Cell[] {Tables.SHARDS_DRAINING.is(leaving.draining().size())};
+                    case ShardsDraining draining ->
+                            new Cell[] {Tables.SHARDS_DRAINING.is(draining.draining().size())};
                 };
         out.merge(Tables.CHUNKS, Cells.of(event.chunk(), healthCells));
     }

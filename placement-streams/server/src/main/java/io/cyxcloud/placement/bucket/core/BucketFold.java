@@ -49,12 +49,12 @@ public final class BucketFold {
                                     created.commandId(),
                                     created.objectLock() ? LOCKED : BucketRules.NONE,
                                     0));
-            case BucketDeletionStarted begun ->
+            case BucketDeletionStarted started ->
                     Optional.of(
                             with(
                                     requireRow(row, event),
-                                    new BucketDeleting(begun.deletion(), begun.atMs()),
-                                    begun.commandId()));
+                                    new BucketDeleting(started.deletion(), started.atMs()),
+                                    started.commandId()));
             case BucketDeletionCancelled cancelled ->
                     Optional.of(
                             with(

@@ -61,8 +61,8 @@ public record ChunkTransition(ChunkRow row, List<ChunkEvent> events) {
         // Repair may now choose that node again, and has no other way to find out.
         boolean isFreed = hasRetired(before) && !hasRetired(after);
         boolean isMissingAgain = isFreed && !current.missing().isEmpty();
-        boolean isLeavingAgain = isFreed && !current.draining().isEmpty();
-        boolean isNew = isMissingAgain || isLeavingAgain || !current.equals(lastEmitted);
+        boolean isDrainingAgain = isFreed && !current.draining().isEmpty();
+        boolean isNew = isMissingAgain || isDrainingAgain || !current.equals(lastEmitted);
         if (isNew && !(shardsInFlight && lastEmitted == null)) {
             boolean isHealthNew =
                     isMissingAgain
@@ -75,8 +75,8 @@ public record ChunkTransition(ChunkRow row, List<ChunkEvent> events) {
                 events.addAll(healthEvents(chunk, current, complete, lost, layout));
             }
             // The health event comes first, followed by the shards that must move.
-            boolean isLeavingNew = !isHealthNew || !current.draining().isEmpty();
-            if (isLeavingNew && !shardsInFlight) {
+            boolean isNewlyDraining = !isHealthNew || !current.draining().isEmpty();
+            if (isNewlyDraining && !shardsInFlight) {
                 events.add(
                         new ShardsDraining(
                                 chunk, current.draining(), current.availableCount(), layout));

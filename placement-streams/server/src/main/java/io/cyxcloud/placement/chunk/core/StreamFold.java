@@ -213,7 +213,7 @@ public final class StreamFold {
             case RELEASED -> row.dueMs() <= nowMs ? Due.DELETE : Due.NOTHING;
             case GONE -> row.dueMs() <= nowMs ? Due.REMOVE_ROW : Due.NOTHING;
             case KEPT -> {
-                long endMs = row.owners().isEmpty() ? keptUntilMs(row, limits) : 0;
+                long endMs = row.owners().isEmpty() ? retainedUntilMs(row, limits) : 0;
                 if (endMs > 0 && endMs <= nowMs) {
                     yield Due.DELETE;
                 }
@@ -349,7 +349,7 @@ public final class StreamFold {
     }
 
     /** Returns the time at which a stream without owners may be deleted, or 0 for never. */
-    private static long keptUntilMs(StreamRow row, GarbageLimits limits) {
+    private static long retainedUntilMs(StreamRow row, GarbageLimits limits) {
         if (!row.sources().isEmpty()) {
             return row.releasedMs() + limits.horizonMs();
         }
@@ -365,7 +365,7 @@ public final class StreamFold {
         if (!row.owners().isEmpty()) {
             dueMs = row.checkMs();
         } else {
-            dueMs = keptUntilMs(row, limits);
+            dueMs = retainedUntilMs(row, limits);
             // The first check is due at the same time whether or not the stream is committed, so a
             // commit does not change the due-time index.
             if (row.checkMs() > 0 && dueMs > 0) {

@@ -96,9 +96,9 @@ public final class NodeFold {
                             AdminStateKind.OFFLINE, epoch, offline.atMs(), 0, old.successor());
             case NodeRemoved removed ->
                     new AdminState(AdminStateKind.REMOVED, epoch, removed.atMs(), 0);
-            case MaintenanceStarted begun ->
+            case MaintenanceStarted started ->
                     new AdminState(
-                            AdminStateKind.MAINTENANCE, epoch, begun.atMs(), begun.untilMs());
+                            AdminStateKind.MAINTENANCE, epoch, started.atMs(), started.untilMs());
             case DrainCancelled _, MaintenanceEnded _ -> null;
             case NodeJoined _,
                     NodeReturned _,

@@ -92,7 +92,7 @@ public final class ObjectFold {
                 yield state.withUpload(state.upload(), parts);
             }
             case UploadCompleted _, UploadAborted _ -> state.withUpload(null, new TreeMap<>());
-            case BucketFenced sealed -> state.withFence(new FenceRow(sealed.deletion()));
+            case BucketFenced encrypted -> state.withFence(new FenceRow(encrypted.deletion()));
             case BucketUnfenced _ -> state.withFence(null);
             case BucketRulesApplied applied ->
                     state.withRules(

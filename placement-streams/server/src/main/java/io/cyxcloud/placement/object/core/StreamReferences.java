@@ -178,12 +178,12 @@ public final class StreamReferences {
     private static void releaseParts(
             UploadId upload,
             List<UploadPart> parts,
-            Set<StreamId> kept,
+            Set<StreamId> retained,
             CommandPosition position,
             List<StreamEvent> derived) {
         for (UploadPart part : parts) {
             StreamId stream = part.stream().stream();
-            if (!kept.contains(stream)) {
+            if (!retained.contains(stream)) {
                 derived.add(released(stream, OwnerId.of(upload), position));
             }
         }

@@ -103,8 +103,9 @@ class BucketDeciderTest {
         assertRejected(when(finish(2)), Rejection.DELETION_SUPERSEDED);
     }
 
-    private static SetBucketVersioning versioning(long command, BucketVersioning wanted) {
-        return new SetBucketVersioning(Given.command(50 + command), "b", wanted, 400, Given.BUCKET);
+    private static SetBucketVersioning versioning(long command, BucketVersioning requested) {
+        return new SetBucketVersioning(
+                Given.command(50 + command), "b", requested, 400, Given.BUCKET);
     }
 
     private static BucketRules rules(BucketReply reply) {

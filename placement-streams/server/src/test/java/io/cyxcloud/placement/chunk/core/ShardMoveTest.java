@@ -95,7 +95,7 @@ class ShardMoveTest {
                 .toList();
     }
 
-    private static void assertLeaving(List<ChunkEvent> events, Integer... indexes) {
+    private static void assertDraining(List<ChunkEvent> events, Integer... indexes) {
         assertThat(events)
                 .singleElement()
                 .isInstanceOfSatisfying(
@@ -105,12 +105,12 @@ class ShardMoveTest {
 
     @Test
     void shardIsCopiedThenRetiredThenDeleted() {
-        assertLeaving(when(ordered(2, 2, 7)), 2);
+        assertDraining(when(ordered(2, 2, 7)), 2);
         assertThat(surplusCopies()).as("nothing is copied yet").isEmpty();
         assertThat(when(retired(2, 2))).as("too early: no effect").isEmpty();
         assertThat(ChunkHealthEvaluator.health(row, unavailable).availableCount()).isEqualTo(6);
 
-        assertLeaving(when(stored(2, 7)));
+        assertDraining(when(stored(2, 7)));
         assertThat(surplusCopies()).containsExactly("2 on n2");
         assertThat(when(retired(2, 2))).isEmpty();
         assertThat(surplusCopies()).as("retired only once").isEmpty();
@@ -150,10 +150,10 @@ class ShardMoveTest {
 
     @Test
     void moveWaitsWhileTargetIsDownOrDraining() {
-        assertLeaving(when(ordered(2, 2, 7)), 2);
-        assertLeaving(whenUnavailable(UnavailableNodes.down(Set.of(node(7)))));
-        assertLeaving(whenUnavailable(UnavailableNodes.NONE), 2);
-        assertLeaving(whenUnavailable(new UnavailableNodes(Set.of(), Set.of(node(7)))));
+        assertDraining(when(ordered(2, 2, 7)), 2);
+        assertDraining(whenUnavailable(UnavailableNodes.down(Set.of(node(7)))));
+        assertDraining(whenUnavailable(UnavailableNodes.NONE), 2);
+        assertDraining(whenUnavailable(new UnavailableNodes(Set.of(), Set.of(node(7)))));
         assertThat(when(ordered(2, 7, 2))).as("moved back").isEmpty();
         assertThat(whenUnavailable(UnavailableNodes.NONE)).isEmpty();
         assertThat(surplusCopies()).isEmpty();
@@ -162,7 +162,7 @@ class ShardMoveTest {
     @Test
     void copyOnAnotherNodeAlsoCompletesMove() {
         var _ = when(ordered(2, 2, 7));
-        assertLeaving(when(stored(2, 8)));
+        assertDraining(when(stored(2, 8)));
         assertThat(surplusCopies()).containsExactly("2 on n2");
     }
 
@@ -199,8 +199,8 @@ class ShardMoveTest {
     void drainingShardsAreEmittedAgainAfterRetiredCopyIsDeleted() {
         var _ = when(stored(1, 7));
         var _ = when(retired(1, 7));
-        assertLeaving(whenUnavailable(new UnavailableNodes(Set.of(), Set.of(node(3)))), 3);
-        assertLeaving(when(deleted(1, 7)), 3);
+        assertDraining(whenUnavailable(new UnavailableNodes(Set.of(), Set.of(node(3)))), 3);
+        assertDraining(when(deleted(1, 7)), 3);
     }
 
     @Test

@@ -110,8 +110,8 @@ class MembershipDeciderTest {
     @Test
     void toleratesPauseJustBeforeHeartbeatWithSlowLog() {
         var _ = run(3_000, _ -> true);
-        int pauseAndBeatMs = 3_000 + 1_000;
-        assertThat(run(pauseAndBeatMs + 500, i -> i != 3)).isEmpty();
+        int pauseAndHeartbeatMs = 3_000 + 1_000;
+        assertThat(run(pauseAndHeartbeatMs + 500, i -> i != 3)).isEmpty();
         assertThat(run(3_000, _ -> true)).isEmpty();
     }
 

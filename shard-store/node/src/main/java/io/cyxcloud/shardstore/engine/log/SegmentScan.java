@@ -127,11 +127,11 @@ public final class SegmentScan {
     }
 
     private boolean fill(LogPoint at, int bytes, long sizeBytes) throws IOException {
-        int wanted = (int) Math.min(bytes, sizeBytes - at.offset());
-        if (window.capacity() < wanted) {
-            window = ByteBuffer.allocate(wanted);
+        int requested = (int) Math.min(bytes, sizeBytes - at.offset());
+        if (window.capacity() < requested) {
+            window = ByteBuffer.allocate(requested);
         }
-        window.clear().limit(wanted);
+        window.clear().limit(requested);
         windowFrom = at.offset();
         try {
             files.read(at, 0, window);

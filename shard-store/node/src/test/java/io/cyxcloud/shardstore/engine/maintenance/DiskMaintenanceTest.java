@@ -157,8 +157,8 @@ final class DiskMaintenanceTest {
         await().atMost(TIMEOUT).until(() -> !Files.exists(TestDirectories.segment(directory, 0)));
 
         assertThat(engine.usedBytes()).isLessThan(20 << 10);
-        byte[] kept = TestShards.bytes(2);
-        assertThat(TestShards.read(engine, 2, 0, kept.length)).isEqualTo(kept);
+        byte[] retained = TestShards.bytes(2);
+        assertThat(TestShards.read(engine, 2, 0, retained.length)).isEqualTo(retained);
         assertThat(directory.resolve(SpaceReserve.FILE_NAME)).isNotEmptyFile();
     }
 
