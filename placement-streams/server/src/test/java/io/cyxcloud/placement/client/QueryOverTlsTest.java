@@ -192,7 +192,15 @@ class QueryOverTlsTest {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<MetadataResponse>> responses = new ArrayList<>();
             for (int i = 0; i < 500; i++) {
-                responses.add(threads.submit(() -> query(route, new FindBucket("b"))));
+                // A missed owner check evicts the owner, and a real client retries until it is
+                // found again.
+                responses.add(
+                        threads.submit(() ->
+                                await().atMost(Duration.ofSeconds(30))
+                                        .until(
+                                                () -> query(route, new FindBucket("b")),
+                                                response ->
+                                                        !(response instanceof NotOwnerResponse))));
             }
             for (Future<MetadataResponse> response : responses) {
                 assertThat(response.get()).isEqualTo(new BucketResponse(null));

@@ -34,6 +34,9 @@ final class OwnerDirectory {
     /** An instance that does not respond to this cheap query in time is skipped. */
     private static final Duration DISCOVERY_TIMEOUT = Duration.ofMillis(500);
 
+    /** The timeout doubles up to this while no instance responds, so that a slow one is found. */
+    private static final Duration DISCOVERY_TIMEOUT_MAX = Duration.ofSeconds(2);
+
     private static final int INSTANCES_MAX = 256;
 
     /** Sends a query to an instance with a timeout in milliseconds. The future never fails. */
@@ -75,7 +78,7 @@ final class OwnerDirectory {
                             table,
                             (_, running) ->
                                     running == null || running.finished.isDone()
-                                            ? new Discovery(table)
+                                            ? new Discovery(table, running)
                                             : running);
             known = discovery.await(requested, staleOk, untilNs);
         }
@@ -125,18 +128,25 @@ final class OwnerDirectory {
         private final Map<Partition, CompletableFuture<Void>> staleOwnerSignals =
                 new ConcurrentHashMap<>();
         private final CompletableFuture<Void> finished;
+        private final long timeoutMs;
+        private volatile boolean anyResponded;
 
-        Discovery(MetadataTable table) {
+        Discovery(MetadataTable table, @Nullable Discovery previous) {
             this.table = table;
+            this.timeoutMs =
+                    previous == null || previous.anyResponded
+                            ? DISCOVERY_TIMEOUT.toMillis()
+                            : Math.min(2 * previous.timeoutMs, DISCOVERY_TIMEOUT_MAX.toMillis());
             this.finished =
                     CompletableFuture.allOf(
                             all.stream().map(this::sendQuery).toArray(CompletableFuture[]::new));
         }
 
         private CompletableFuture<Void> sendQuery(QueryEndpoint instance) {
-            return sender.sendQuery(instance, new FindOwners(table), DISCOVERY_TIMEOUT.toMillis())
+            return sender.sendQuery(instance, new FindOwners(table), timeoutMs)
                     .thenAccept(response -> {
                         if (response instanceof OwnersResponse(List<OwnedPartition> reported)) {
+                            anyResponded = true;
                             reported.forEach(one -> onReport(instance, one));
                         }
                     });
@@ -146,10 +156,8 @@ final class OwnerDirectory {
             long remainingNs = Math.min(untilNs - System.nanoTime(), DISCOVERY_TIMEOUT.toNanos());
             CompletableFuture<Void> signal =
                     signalFor(staleOk ? staleOwnerSignals : ownerSignals, requested);
-            QueryEndpoint known =
-                    known(
-                            requested,
-                            staleOk); // the response may have arrived before the wait began
+            // The response may have arrived before the wait began.
+            QueryEndpoint known = known(requested, staleOk);
             if (known != null || remainingNs <= 0) {
                 return known;
             }

@@ -117,6 +117,28 @@ class OwnerDirectoryTest {
     }
 
     @Test
+    void extendsTimeoutUntilSlowInstanceResponds() {
+        List<Long> timeoutsMs = new ArrayList<>();
+        OwnerDirectory slow =
+                new OwnerDirectory(
+                        List.of(A),
+                        (_, _, withinMs) -> {
+                            timeoutsMs.add(withinMs);
+                            return CompletableFuture.completedFuture(
+                                    timeoutsMs.size() < 4
+                                            ? new UnavailableResponse("timed out")
+                                            : new OwnersResponse(List.of(claim(A, 0, 7))));
+                        });
+        long untilNs = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        for (int attempt = 0; attempt < 3; attempt++) {
+            assertThat(slow.owner(TABLE, 0, false, untilNs)).isEmpty();
+        }
+        assertThat(slow.owner(TABLE, 0, false, untilNs)).contains(A);
+        assertThat(slow.owner(TABLE, 1, false, untilNs)).isEmpty();
+        assertThat(timeoutsMs).containsExactly(500L, 1_000L, 2_000L, 2_000L, 500L);
+    }
+
+    @Test
     void discoversInstancesFromIndirectReports() {
         reports.put(A, List.of(new OwnedPartition(0, C.host(), C.port())));
         reports.put(B, List.of());
