@@ -701,8 +701,8 @@ class DataPathTest {
         awaitAllShardsStored(stream);
         ChunkId chunk = new ChunkId(stream.stream(), 0);
         for (int index = 0; index < 3; index++) {
-            cluster.lose(
-                    new ShardId(chunk, index)); // ten sources remain, and one of them is corrupt
+            // ten sources remain, and one of them is corrupt
+            cluster.lose(new ShardId(chunk, index));
         }
         cluster.flipSilently(new ShardId(chunk, 3));
         cluster.failingChecksum.add(new ShardId(chunk, 5));

@@ -158,10 +158,8 @@ class EncryptionIT {
         assertThat(got.ssekmsKeyId()).isEqualTo("one");
         assertThat(got.bucketKeyEnabled()).isTrue();
         rejected(400, "KMS.NotFoundException", () -> putWithKmsKey("none"));
-        rejected(
-                400,
-                "KMS.NotFoundException",
-                () -> putWithKmsKey(null)); // the default key name is aws/s3
+        // the default key name is aws/s3
+        rejected(400, "KMS.NotFoundException", () -> putWithKmsKey(null));
         rejected(400, "KMS.DisabledException", () -> putWithKmsKey("off"));
     }
 

@@ -623,8 +623,8 @@ class S3GatewayIT {
     @Test
     void buckets() {
         s3.createBucket(b -> b.bucket("another"));
-        s3.createBucket(
-                b -> b.bucket("another")); // recreating one's own bucket succeeds in us-east-1
+        // recreating one's own bucket succeeds in us-east-1
+        s3.createBucket(b -> b.bucket("another"));
         assertThat(s3.listBuckets().buckets()).extracting(x -> x.name()).contains("another");
         s3.putObject(b -> b.bucket("another").key("k"), RequestBody.fromString("x"));
         assertFails(409, "BucketNotEmpty", () -> s3.deleteBucket(b -> b.bucket("another")));

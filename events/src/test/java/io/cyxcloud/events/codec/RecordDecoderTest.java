@@ -175,8 +175,8 @@ class RecordDecoderTest {
                 }
                 var record = record(0, KEY, value, RecordMarker.of(topic.name(), value));
                 Decoded<T> expected = direct.classify(record);
-                if (expected
-                        instanceof Decoded.Newer) { // the libraries word the reason differently
+                if (expected instanceof Decoded.Newer) {
+                    // the libraries word the reason differently
                     assertThat(apicurio.classify(record)).isInstanceOf(Decoded.Newer.class);
                 } else {
                     assertThat(apicurio.classify(record)).isEqualTo(expected);

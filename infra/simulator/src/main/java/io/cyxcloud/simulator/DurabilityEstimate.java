@@ -43,9 +43,8 @@ public record DurabilityEstimate(
         List<List<Double>> samples = new ArrayList<>();
         List<Integer> measured = new ArrayList<>();
         Histogram last = restored[1];
-        int survived =
-                scheme.family()
-                        .lossesSurvived(); // This is the worst case, which is pessimistic for LRC.
+        // This is the worst case, which is pessimistic for LRC.
+        int survived = scheme.family().lossesSurvived();
         for (int lost = 1; lost <= survived; lost++) {
             if (restored[lost].getTotalCount() > 0) {
                 last = restored[lost];

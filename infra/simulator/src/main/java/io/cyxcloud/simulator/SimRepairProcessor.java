@@ -216,10 +216,8 @@ final class SimRepairProcessor {
                 for (int chunk : chunks.subList(i, chunks.size())) {
                     RepairRow row = world.rows().repair(chunk);
                     if (row != null && isIndexed(row)) {
-                        queue(urgency(row))
-                                .add(
-                                        row.dueMs(),
-                                        chunk); // The chunk keeps its position in the queue.
+                        // The chunk keeps its position in the queue.
+                        queue(urgency(row)).add(row.dueMs(), chunk);
                     }
                 }
                 return true;

@@ -56,8 +56,8 @@ public final class FileKeyProvider implements KeyRing {
                 return file;
             });
         }
-        FileStamp stamp =
-                FileStamp.of(file); // taken before the read, so that a later change is detected
+        // taken before the read, so that a later change is detected
+        FileStamp stamp = FileStamp.of(file);
         this.loaded = new LoadedKeys(read(), stamp, System.nanoTime());
     }
 

@@ -134,8 +134,8 @@ final class ChunkPush implements Runnable {
             LOG.error("push of {} failed unexpectedly", chunk, e);
             fail(e);
         } finally {
-            if (quorumReached
-                    .isDone()) { // pushes are only still outstanding after an unexpected failure
+            if (quorumReached.isDone()) {
+                // pushes are only still outstanding after an unexpected failure
                 outstanding.values().forEach(node -> lagging.free(node.id(), stripeBytes()));
             }
             stripe.close();

@@ -53,10 +53,8 @@ public final class RepairFold {
                 if (degraded.missing().isEmpty()) {
                     yield null;
                 }
-                long sinceMs =
-                        Math.min(
-                                eventMs,
-                                nowMs); // a producer clock that is ahead must not delay the repair
+                // a producer clock that is ahead must not delay the repair
+                long sinceMs = Math.min(eventMs, nowMs);
                 yield row == null
                         ? RepairRow.of(
                                 degraded.missing(),

@@ -90,8 +90,8 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         context = taskContext;
         table = new RepairTable(store);
         cluster = RepairCluster.over(map.get());
-        releaseReservations(); // the same instance is initialized again after an aborted
-                               // transaction
+        // the same instance is initialized again after an aborted transaction
+        releaseReservations();
         table.forEach((chunk, row) -> resume(chunk, row, taskContext.currentSystemTimeMs()));
         var _ = taskContext.schedule(TICK, PunctuationType.WALL_CLOCK_TIME, this::tick);
     }

@@ -59,8 +59,8 @@ class RepairAgentTest {
             consumer.rebalance(List.of(PARTITION));
             addCommand(consumer, 0);
         });
-        consumer.schedulePollTask(
-                () -> addCommand(consumer, 0)); // a real broker would redeliver the record
+        // a real broker would redeliver the record
+        consumer.schedulePollTask(() -> addCommand(consumer, 0));
         RepairExecutor work =
                 new RepairExecutor(
                         new NoChunk(_ -> {}), never(), new Outcomes(1), new NoOpRepairListener());

@@ -87,9 +87,8 @@ public final class CorsHandler {
         if (origin == null) {
             return Map.of();
         }
-        String announced =
-                head.headers()
-                        .first(METHOD); // S3 honors this preflight header on ordinary requests too
+        // S3 honors this preflight header on ordinary requests too
+        String announced = head.headers().first(METHOD);
         String method = announced == null ? head.method() : announced;
         try {
             return rules(resource.bucket())

@@ -195,10 +195,8 @@ public final class S3Dispatcher {
             if (rejected == null) {
                 throw e;
             }
-            throw rejected.withHeaders(
-                    merged(
-                            rejected.headers(),
-                            corsHeaders)); // error responses need CORS headers too
+            // error responses need CORS headers too
+            throw rejected.withHeaders(merged(rejected.headers(), corsHeaders));
         }
     }
 

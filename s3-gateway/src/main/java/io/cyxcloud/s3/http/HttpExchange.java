@@ -178,10 +178,8 @@ final class HttpExchange {
     private static Peer peer(HttpServerRequest request) {
         SocketAddress remote = request.remoteAddress();
         String address = remote == null ? null : remote.hostAddress();
-        int zone =
-                address == null
-                        ? -1
-                        : address.indexOf('%'); // strip the IPv6 zone, as in fe80::1%eth0
+        // strip the IPv6 zone, as in fe80::1%eth0
+        int zone = address == null ? -1 : address.indexOf('%');
         return new Peer(
                 address == null ? "" : zone < 0 ? address : address.substring(0, zone),
                 request.isSSL());

@@ -126,9 +126,8 @@ public final class S3Server implements AutoCloseable {
         vertx.setPeriodic(
                 TLS_POLL_MS,
                 _ -> {
-                    if (polling.compareAndSet(
-                            false,
-                            true)) { // skip this poll if the previous one hangs in the file system
+                    if (polling.compareAndSet(false, true)) {
+                        // skip this poll if the previous one hangs in the file system
                         vertx.executeBlocking(
                                         () -> {
                                             endpoint.poll(

@@ -84,8 +84,8 @@ final class IamPolicies {
 
     private static void list(IamCall call, XmlWriter out) {
         call.require(call.arn(Entity.policy("")));
-        boolean awsScope =
-                "AWS".equals(call.form().first("Scope")); // there are no AWS managed policies
+        // there are no AWS managed policies
+        boolean awsScope = "AWS".equals(call.form().first("Scope"));
         boolean onlyAttached = "true".equals(call.form().first("OnlyAttached"));
         List<EntityRow> attachedIdentities = attachedIdentities(call);
         List<EntityRow> policies =

@@ -70,10 +70,8 @@ final class StsSessions {
                         .filter(row -> caller.root() || trusts(row, call))
                         .orElseThrow(() -> call.unauthorized(request.arn()));
         Session callerSession = caller.session();
-        int secondsMax =
-                callerSession == null
-                        ? ROLE_SECONDS_MAX
-                        : ROLE_SECONDS_DEFAULT; // AWS's limit for role chaining
+        // AWS's limit for role chaining
+        int secondsMax = callerSession == null ? ROLE_SECONDS_MAX : ROLE_SECONDS_DEFAULT;
         write(
                 call.directory(),
                 out,

@@ -77,8 +77,8 @@ public final class IdentityFollower implements AutoCloseable {
                     LOG.error("cannot read users; only the root key is accepted: {}", e, e);
                 }
             } finally {
-                credentials.setUsers(
-                        null); // keys may be disabled while nothing is reading the topic
+                // keys may be disabled while nothing is reading the topic
+                credentials.setUsers(null);
             }
             pause();
         }

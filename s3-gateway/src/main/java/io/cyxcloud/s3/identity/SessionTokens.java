@@ -37,8 +37,8 @@ public final class SessionTokens {
                     .withoutPadding()
                     .encodeToString(CODEC.encode(secrets.encrypt(SUBJECT + accessKey, text)));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException(
-                    e); // unreachable: the token holds only strings and numbers
+            // unreachable: the token holds only strings and numbers
+            throw new IllegalStateException(e);
         }
     }
 

@@ -39,9 +39,8 @@ public final class CreateMultipartUpload implements OperationHandler {
             responseHeaders.put("x-amz-checksum-type", checksum.type().name());
         }
         Backend backend = key.backend(); // fails if the key does not exist
-        backend.writer()
-                .requireWritable(
-                        call.inRegion(storageClass)); // fail early if no part could be stored
+        // fail early if no part could be stored
+        backend.writer().requireWritable(call.inRegion(storageClass));
         UploadId upload = backend.uploadId();
         ObjectReply.ObjectAccepted started =
                 S3ErrorMapper.accepted(

@@ -46,9 +46,8 @@ public final class NotificationConfiguration implements OperationHandler {
     }
 
     private static Reply get(S3Call call) {
-        var _ =
-                BucketVersioningHandler.rules(
-                        call); // ensures that the returned rules are in effect on all partitions
+        // ensures that the returned rules are in effect on all partitions
+        var _ = BucketVersioningHandler.rules(call);
         List<NotificationRule> rules =
                 call.backend()
                         .metadata()

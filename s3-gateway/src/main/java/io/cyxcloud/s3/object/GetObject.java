@@ -13,8 +13,8 @@ public final class GetObject implements OperationHandler {
         if (response.status() == 304) {
             return new Reply.Empty(304, response.headers());
         }
-        Backend backend =
-                response.key().backend(); // report key errors before the response headers are sent
+        // report key errors before the response headers are sent
+        Backend backend = response.key().backend();
         return new Reply.Content(
                 response.status(),
                 response.headers(),

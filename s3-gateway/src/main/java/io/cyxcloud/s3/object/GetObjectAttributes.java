@@ -57,9 +57,8 @@ public final class GetObjectAttributes implements OperationHandler {
         Set<Attribute> requested = requestedAttributes(call);
         VersionParameter.Found found = ObjectReads.lookup(call);
         ObjectVersion version = found.row().version();
-        var _ =
-                BodyEncryption.ofStored(
-                        call, version); // reading the attributes also requires the SSE-C key
+        // reading the attributes also requires the SSE-C key
+        var _ = BodyEncryption.ofStored(call, version);
         Map<String, String> headers = new TreeMap<>(found.header());
         headers.put("Last-Modified", HttpDate.format(version.modifiedMs()));
         XmlWriter xml = XmlWriter.document("GetObjectAttributesResponse");

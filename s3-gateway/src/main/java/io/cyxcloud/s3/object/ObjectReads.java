@@ -74,8 +74,8 @@ public final class ObjectReads {
         }
         VersionParameter.Found found = lookup(call);
         ObjectVersion version = found.row().version();
-        if (call.query().has("partNumber")) { // S3 reports an invalid part number before a missing
-            // encryption key
+        if (call.query().has("partNumber")) {
+            // S3 reports an invalid part number before a missing encryption key
             var _ = part(version, Parameters.partNumber(call.query()), new TreeMap<>());
         }
         BodyEncryption key = BodyEncryption.ofStored(call, version);

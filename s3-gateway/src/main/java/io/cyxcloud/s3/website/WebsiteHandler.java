@@ -148,8 +148,8 @@ public final class WebsiteHandler {
                     ? request.builtInErrorPage(rejected)
                     : request.get(key, List.of()).withStatus(rejected.error().status());
         } catch (S3Exception e) {
-            return request.builtInErrorPage(
-                    rejected); // report the original error, not the error document's
+            // report the original error, not the error document's
+            return request.builtInErrorPage(rejected);
         }
     }
 

@@ -149,8 +149,8 @@ public final class TestChain implements SolanaRpc {
         for (int remaining = in.get(); remaining > 0; remaining--) {
             accounts.add(take(in, KEY_BYTES));
         }
-        long blockHeight =
-                ByteBuffer.wrap(take(in, KEY_BYTES)).getLong(); // Big-endian, as written by hash().
+        // Big-endian, as written by hash().
+        long blockHeight = ByteBuffer.wrap(take(in, KEY_BYTES)).getLong();
         Map<String, Long> transfers = new HashMap<>();
         String memo = "";
         for (int remaining = in.get(); remaining > 0; remaining--) {

@@ -165,10 +165,8 @@ public final class DevCluster implements AutoCloseable {
             broker.createTopics();
         }
         try (LogReconciliation reconciliation = new LogReconciliation(config.kafka(), report)) {
-            if (reconciliation
-                    .state()
-                    .reconciling()) { // The CLI cannot finish the reconciliation while the cluster
-                // is down.
+            if (reconciliation.state().reconciling()) {
+                // The CLI cannot finish the reconciliation while the cluster is down.
                 reconciliation.run();
             }
         }
@@ -363,8 +361,8 @@ public final class DevCluster implements AutoCloseable {
             if (spec(role).kind() != RoleKind.NODE) {
                 throw e;
             }
-            report.accept(
-                    String.valueOf(e.getMessage())); // The other nodes may still form a quorum.
+            // The other nodes may still form a quorum.
+            report.accept(String.valueOf(e.getMessage()));
         }
     }
 

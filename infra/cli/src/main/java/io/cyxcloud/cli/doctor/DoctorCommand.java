@@ -26,8 +26,8 @@ import java.util.concurrent.Callable;
         description = "Diagnose problems with this installation and suggest fixes.",
         footer = {
             "Checks the configuration, certificates, disks, limits, ports, brokers, topics,"
-                + " durability and clocks. To check the health of stored data, use 'cyxcloud"
-                + " status' and 'cyxcloud verify'.",
+                    + " durability and clocks. To check the health of stored data, use 'cyxcloud"
+                    + " status' and 'cyxcloud verify'.",
             "Exit code: 0 if all checks pass, 1 otherwise."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -41,10 +41,8 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        CyxConfig config =
-                broker.load(
-                        "doctor"); // An invalid configuration fails here, with its location in the
-                                   // message.
+        // An invalid configuration fails here, with its location in the message.
+        CyxConfig config = broker.load("doctor");
         Optional<DevPorts> dev = DevPorts.read(broker.data());
         List<Diagnosis> diagnoses =
                 new ArrayList<>(

@@ -118,11 +118,8 @@ class SettlementIT {
                             new UsageStatement(FIRST, List.of(tenant(), node(10 * 1_000))),
                             new UsageStatement(FIRST.plus(1), List.of(node(24 * 1_000))));
             assertThat(statements.due(nowMs)).isEmpty();
-            write(
-                    log,
-                    Topics.SHARD_EVENTS,
-                    15,
-                    stored(2)); // This record arrives after its day was closed.
+            // This record arrives after its day was closed.
+            write(log, Topics.SHARD_EVENTS, 15, stored(2));
         }
         ClosedDays read = statements.read(_ -> true);
         assertThat(read.statements()).first().isEqualTo(statements.recompute(end(read, FIRST)));

@@ -29,9 +29,8 @@ class StartupIT {
     void waitsForSlowBrokerAndSigtermAbortsStartup() throws IOException {
         try (DevProcess dev = start("kafka.waitMax=8s")) {
             ProcessHandle broker = dev.awaitBroker();
-            for (int pauses = 0;
-                    pauses < 3;
-                    pauses++) { // The pauses add up to more than kafka.waitMax.
+            for (int pauses = 0; pauses < 3; pauses++) {
+                // The pauses add up to more than kafka.waitMax.
                 String before = ProcessProgress.describe(broker);
                 await().atMost(DevProcess.WAIT_MAX)
                         .until(() -> !ProcessProgress.describe(broker).equals(before));

@@ -192,8 +192,8 @@ class FuzzIT {
             connection.shutdownOutput(); // The gateway is waiting for more input.
             connection.awaitClose(RESPONSE_TIMEOUT_MS);
         } catch (SocketException e) {
-            return null; // The gateway reset the connection because it did not read the whole
-            // request.
+            // The gateway reset the connection because it did not read the whole request.
+            return null;
         }
         if (response != null && response.status() >= 500 && response.status() != 501) {
             throw new AssertionError(response.headers() + response.body());

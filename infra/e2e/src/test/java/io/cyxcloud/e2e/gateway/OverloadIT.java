@@ -66,11 +66,8 @@ class OverloadIT {
                 case 0 -> slow.send("GET / HTTP/1.1\r\nX: ");
                 case 1 -> slow.send(head("small" + i, 10_000));
                 case 2 -> slow.send(head("large" + i, LARGE_BYTES) + BODY_PREFIX);
-                default ->
-                        slow.send(
-                                signer.headerBlock(
-                                        "GET",
-                                        "/" + bucket + "/large")); // The response is never read.
+                // The response is never read.
+                default -> slow.send(signer.headerBlock("GET", "/" + bucket + "/large"));
             }
             if (i % 4 != 3) {
                 trickling.add(slow);

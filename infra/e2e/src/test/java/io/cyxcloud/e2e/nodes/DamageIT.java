@@ -78,8 +78,8 @@ class DamageIT {
             assertThat(objects.get("victim")).isEqualTo(TestBucketClient.content("victim", SIZE));
 
             AuditScenario audit = new AuditScenario(cluster, data, "damage");
-            audit.awaitCleanAudit(); // The deep audit finds and reports the corruption that no
-            // read touched.
+            // The deep audit finds and reports the corruption that no read touched.
+            audit.awaitCleanAudit();
             assertThat(count(log, Topics.SHARD_EVENTS, ShardCorrupt.class))
                     .isGreaterThanOrEqualTo(4);
             audit.run(objects);

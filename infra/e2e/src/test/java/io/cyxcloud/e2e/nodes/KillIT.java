@@ -198,9 +198,8 @@ class KillIT {
                 objects.put(key, size, CLASS.name());
                 acknowledged.put(key, size);
             } catch (CompletionException failed) {
-                awaitGatewayAfterFailure(
-                        objects); // The write may still have succeeded, in which case it must be
-                // complete.
+                // The write may still have succeeded, in which case it must be complete.
+                awaitGatewayAfterFailure(objects);
             }
         }
     }

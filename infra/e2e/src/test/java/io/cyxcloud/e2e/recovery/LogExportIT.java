@@ -56,9 +56,8 @@ class LogExportIT {
             bucket.create();
             Archive archive = new ArchiveBucket(bucket, "a b/");
             List<ExportManifest> steps = new ArrayList<>();
-            for (int run = 0;
-                    run < 2;
-                    run++) { // A new exporter for each run, as separate processes would have.
+            for (int run = 0; run < 2; run++) {
+                // A new exporter for each run, as separate processes would have.
                 try (LogExport export =
                         new LogExport(BrokerLink.access(kafka), archive, steps::add)) {
                     assertThat(export.run()).contains(steps.getLast());

@@ -71,8 +71,8 @@ class CorsIT {
             assertThat(preflight(browser, object, "DELETE").statusCode()).isEqualTo(403);
 
             URI signed = signed("page");
-            HttpResponse<String> missing =
-                    get(browser, signed); // Error responses need CORS headers too.
+            // Error responses need CORS headers too.
+            HttpResponse<String> missing = get(browser, signed);
             assertThat(missing.statusCode()).isEqualTo(404);
             assertThat(header(missing, "Access-Control-Allow-Origin")).isEqualTo(ORIGIN);
             s3.putObject(b -> b.bucket(bucket).key("page"), AsyncRequestBody.fromString("hello"))

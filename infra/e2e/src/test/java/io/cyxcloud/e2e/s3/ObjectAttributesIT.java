@@ -66,10 +66,8 @@ class ObjectAttributesIT {
 
     private void twoParts(String key) {
         String id = s3.createMultipartUpload(b -> b.bucket(bucket).key(key)).join().uploadId();
-        List<CompletedPart> done =
-                List.of(
-                        part(key, id, 1, 5 << 20),
-                        part(key, id, 2, 3)); // The last part may be small.
+        // The last part may be small.
+        List<CompletedPart> done = List.of(part(key, id, 1, 5 << 20), part(key, id, 2, 3));
         s3.completeMultipartUpload(b ->
                         b.bucket(bucket).key(key).uploadId(id).multipartUpload(m -> m.parts(done)))
                 .join();

@@ -91,9 +91,8 @@ public final class EventJson {
     private static JsonNode render(Record record) {
         RecordComponent[] parts = record.getClass().getRecordComponents();
         if (parts.length == 1 && parts[0].getName().equals("value")) {
-            return render(
-                    part(record, parts[0])); // Render single-value wrappers, such as ids, as their
-            // value.
+            // Render single-value wrappers, such as ids, as their value.
+            return render(part(record, parts[0]));
         }
         ObjectNode object = JSON.objectNode();
         if (record.getClass().getInterfaces().length > 0

@@ -227,10 +227,8 @@ public final class LogExport implements AutoCloseable {
                         recordCount,
                         before == null ? 0 : before.manifest().recordsSoFar(),
                         byTopic());
-        var _ =
-                archive.create(
-                        manifest.file(),
-                        file); // the name is content-addressed, so an existing file is identical
+        // the name is content-addressed, so an existing file is identical
+        var _ = archive.create(manifest.file(), file);
         last = chain.add(manifest);
         onStep.accept(manifest);
         return manifest;

@@ -95,9 +95,8 @@ final class GatewayRole {
                             .register(
                                     RoleKind.GATEWAY.command(), () -> readinessProblem(metadata)));
             return parts;
-        } catch (
-                UncheckedIOException
-                        e) { // The message identifies the listen address or TLS file at fault.
+        } catch (UncheckedIOException e) {
+            // The message identifies the listen address or TLS file at fault.
             parts.close();
             throw new OperatorException(String.valueOf(e.getMessage()), e);
         } catch (IOException | RuntimeException e) {

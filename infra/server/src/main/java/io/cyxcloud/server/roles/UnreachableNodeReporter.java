@@ -31,8 +31,8 @@ final class UnreachableNodeReporter {
 
     /** Wraps a client. The caller keeps ownership of the client. */
     static WatchedTransport wrap(ShardClient client, ProcessContext context, RoleKind role) {
-        String reporter =
-                role.command() + " " + ManagementFactory.getRuntimeMXBean().getName(); // pid@host
+        // pid@host
+        String reporter = role.command() + " " + ManagementFactory.getRuntimeMXBean().getName();
         ClusterView cluster = context.cluster();
         EventLog log = context.backgroundLog();
         return new WatchedTransport(

@@ -144,7 +144,8 @@ public final class ClusterStatusReader implements AutoCloseable {
                 counts;
                 brokerDisks;
                 quarantine;
-                rates) { // a consumer's close throws on an interrupted thread
+                rates) {
+            // a consumer's close throws on an interrupted thread
             feed.closeIdle();
         }
     }

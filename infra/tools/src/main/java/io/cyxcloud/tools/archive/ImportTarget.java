@@ -122,10 +122,8 @@ final class ImportTarget {
     private void requireEmpty(Set<String> existing, Map<Topic<?>, Integer> partitionCounts)
             throws InterruptedException {
         List<Topic<?>> ours = new ArrayList<>(Topics.ALL);
-        ours.remove(
-                Topics
-                        .SCHEMAS); // `topics create` fills this topic, so its records do not
-                                   // indicate a log
+        // `topics create` fills this topic, so its records do not indicate a log
+        ours.remove(Topics.SCHEMAS);
         ours.removeIf(topic -> !existing.contains(topic.name()));
         Map<String, Integer> counts = new HashMap<>();
         ends(ours)

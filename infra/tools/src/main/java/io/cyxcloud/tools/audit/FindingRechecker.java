@@ -66,8 +66,8 @@ final class FindingRechecker {
         NodeId node = finding.node();
         try {
             return switch (finding.kind()) {
-                case SHARD_CORRUPT ->
-                        List.of(finding); // a late acknowledgement cannot explain corruption
+                // a late acknowledgement cannot explain corruption
+                case SHARD_CORRUPT -> List.of(finding);
                 case NODE_UNRESPONSIVE -> List.of(finding); // the node's shards were not compared
                 case CHUNK_UNKNOWN, BELOW_QUORUM, INCOMPLETE, MISPLACED, OUTSIDE_REGION ->
                         chunk == null ? List.of(finding) : ofChunk(finding.use(), chunk);

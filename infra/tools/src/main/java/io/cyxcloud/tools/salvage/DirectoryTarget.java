@@ -46,8 +46,8 @@ public final class DirectoryTarget implements SalvageTarget {
         TransferLocation place =
                 new Local(directory.resolve(version.origin().bucket())).resolve(key);
         if (place instanceof Local(Path target)) {
-            if (key.endsWith("/")
-                    && version.sizeBytes() == 0) { // The object is a directory marker.
+            if (key.endsWith("/") && version.sizeBytes() == 0) {
+                // The object is a directory marker.
                 DurableFiles.createDirectories(target);
                 return;
             }

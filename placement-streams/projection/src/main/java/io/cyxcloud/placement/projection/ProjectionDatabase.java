@@ -31,6 +31,7 @@ final class ProjectionDatabase {
             "classpath:io/cyxcloud/placement/projection/migrations";
 
     /** The SQLSTATE classes (first two characters) of transient errors. */
+    // I/O error
     private static final Set<String> TRANSIENT_SQLSTATE_CLASSES =
             Set.of(
                     "08", // connection exception
@@ -38,7 +39,7 @@ final class ProjectionDatabase {
                     "53", // insufficient memory, disk or connections
                     "55", // lock not available
                     "57", // server shutting down or starting
-                    "58"); // I/O error
+                    "58");
 
     /** Lets the server detect a dead client within a minute. */
     private static final String KEEPALIVE =

@@ -58,8 +58,8 @@ class ProjectedTablesTest {
                 new RandomLog(random, 1_000).interleaved(random);
         try (TestSchema batched = schema(records)) {
             int done = 0;
-            Set<String> filled =
-                    new HashSet<>(); // Some tables, such as uploads, have rows only at times.
+            // Some tables, such as uploads, have rows only at times.
+            Set<String> filled = new HashSet<>();
             for (int prefix : new int[] {500, records.size() / 2, records.size()}) {
                 batched.fold(records.subList(done, prefix), random, 40);
                 done = prefix;
@@ -116,10 +116,8 @@ class ProjectedTablesTest {
                 }
                 int before = remaining.size();
                 remaining = faulty.unprojected(records);
-                step =
-                        remaining.size() < before
-                                ? 0
-                                : step + 1; // Fail each batch at each of its steps.
+                // Fail each batch at each of its steps.
+                step = remaining.size() < before ? 0 : step + 1;
             }
             assertThat(failures).isGreaterThan(20);
             assertSameRows(faulty, reference);

@@ -62,8 +62,8 @@ final class NodeShardScan {
         List<ChunkState.Chunk> chunks =
                 tables.chunks(first.stream(), first.index(), chunksRemaining + 1);
         if (chunks.isEmpty()) {
-            chunksRemaining--; // A stream without chunk rows counts too, so that the work per page
-            // stays bounded.
+            // A stream without chunk rows counts too, so that the work per page stays bounded.
+            chunksRemaining--;
         }
         for (ChunkState.Chunk chunk : chunks) {
             ChunkId id = new ChunkId(first.stream(), chunk.index());

@@ -68,8 +68,8 @@ final class BrokerEndOffsetFetcher implements AutoCloseable {
 
     // Accessed only by the fetcher thread.
     private @Nullable BrokerConnection connection;
-    private boolean connectionResponded =
-            true; // Whether the latest connection has received a response.
+    // Whether the latest connection has received a response.
+    private boolean connectionResponded = true;
     private int addressIndex;
 
     /**
@@ -138,9 +138,8 @@ final class BrokerEndOffsetFetcher implements AutoCloseable {
                     () ->
                             batch.forEach((partition, result) ->
                                     completeResult(partition, offsets.get(partition), result)));
-        } catch (IOException
-                | RuntimeException
-                | Error e) { // Keep the thread alive, because its death would go unnoticed.
+        } catch (IOException | RuntimeException | Error e) {
+            // Keep the thread alive, because its death would go unnoticed.
             disconnect();
             IOException failure = new IOException("broker " + broker + ": " + e, e);
             batch.values().forEach(result -> result.completeExceptionally(failure));

@@ -129,8 +129,8 @@ public final class KafkaEndOffsets implements EndOffsetSource {
             }
             batch.forEach(
                     (partition, result) -> forward(leader(topics, partition), partition, result));
-        } catch (RuntimeException
-                | Error e) { // Keep the thread alive, because its death would go unnoticed.
+        } catch (RuntimeException | Error e) {
+            // Keep the thread alive, because its death would go unnoticed.
             batch.values().forEach(result -> result.completeExceptionally(e));
         }
     }

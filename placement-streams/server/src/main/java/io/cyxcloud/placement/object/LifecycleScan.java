@@ -75,8 +75,8 @@ public final class LifecycleScan {
     private final ObjectTables tables;
     private final Deque<Range> ranges = new ArrayDeque<>();
     private Bytes nextBucket = StoreKeys.table(ObjectKeys.LIFECYCLES);
-    private BucketId bucket =
-            new BucketId(new UUID(0, 0)); // A placeholder until the first bucket is found.
+    // A placeholder until the first bucket is found.
+    private BucketId bucket = new BucketId(new UUID(0, 0));
     private Lifecycle lifecycle = Lifecycle.NONE;
     private @Nullable VersionCursor cursor;
 

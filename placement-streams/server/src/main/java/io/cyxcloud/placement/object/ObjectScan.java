@@ -273,8 +273,8 @@ public final class ObjectScan {
         private final List<Item<T>> items = new ArrayList<>();
         private int rowsSeen;
         private @Nullable Bytes last;
-        private @Nullable String
-                lastCommonPrefix; // Set if the last row was rolled up into a common prefix.
+        // Set if the last row was rolled up into a common prefix.
+        private @Nullable String lastCommonPrefix;
         private boolean truncated;
         private @Nullable String scannedUpTo;
         private @Nullable Bytes seek;

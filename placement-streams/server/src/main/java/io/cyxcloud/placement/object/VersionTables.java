@@ -314,9 +314,8 @@ public final class VersionTables {
             }
         });
         updated.forEach((sequence, row) -> {
-            if (row.version().body() instanceof Inline inline
-                    && inline.ciphertext().size()
-                            > 0) { // Empty bytes mean that the row was loaded from the store.
+            if (row.version().body() instanceof Inline inline && inline.ciphertext().size() > 0) {
+                // Empty bytes mean that the row was loaded from the store.
                 rows.putBytes(
                         ObjectKeys.inline(bucket, key, sequence), inline.ciphertext().toArray());
             }

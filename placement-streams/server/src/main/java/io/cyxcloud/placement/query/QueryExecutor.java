@@ -201,10 +201,8 @@ final class QueryExecutor {
             } else if (current.isCancelled()) {
                 respond(() -> TIMED_OUT);
             } else {
-                threads.execute(
-                        this
-                                ::executeBlocking); // The blocking path produces the appropriate
-                                                    // error response.
+                // The blocking path produces the appropriate error response.
+                threads.execute(this::executeBlocking);
             }
         }
 
@@ -234,9 +232,8 @@ final class QueryExecutor {
             try {
                 response = evaluate(lookup);
             } finally {
-                permitSource
-                        .release(); // Release first, so that a client that has the response can
-                                    // send its next query.
+                // Release first, so that a client that has the response can send its next query.
+                permitSource.release();
             }
             out.accept(response);
         }
@@ -246,8 +243,8 @@ final class QueryExecutor {
                 return encoded(lookup.get());
             } catch (IllegalArgumentException e) {
                 return encoded(new InvalidQueryResponse(String.valueOf(e.getMessage())));
-            } catch (RuntimeException
-                    | Error e) { // Other queries depend on this thread, so it must survive.
+            } catch (RuntimeException | Error e) {
+                // Other queries depend on this thread, so it must survive.
                 LOG.error("a query failed", e);
                 return encoded(new UnavailableResponse(e.toString()));
             }

@@ -73,8 +73,8 @@ final class ReplayRange {
     private static long scan(
             LogReader reader, TopicPartition partition, long from, long timeMs, long futureMs) {
 
-        RecordCursor cursor =
-                new RecordCursor(reader, SCAN_TIMEOUT); // the caller closes the reader
+        // the caller closes the reader
+        RecordCursor cursor = new RecordCursor(reader, SCAN_TIMEOUT);
         var _ = cursor.open(partition);
         long end = from;
         for (var record = cursor.from(from);

@@ -143,8 +143,8 @@ public final class OpenPartition<R> {
      * @throws NotServedException if the partition was closed
      */
     public <T extends @Nullable Object> T read(Supplier<T> reader) {
-        if (closing) { // Fail fast instead of queuing behind a close that is waiting for a long
-            // read.
+        if (closing) {
+            // Fail fast instead of queuing behind a close that is waiting for a long read.
             throw new NotServedException(partition);
         }
         storeLock.readLock().lock();
@@ -173,10 +173,8 @@ public final class OpenPartition<R> {
                     if (rowsLock.validate(stamp)) {
                         return value;
                     }
-                } catch (
-                        RuntimeException
-                                e) { // The failure may result from seeing a partially applied
-                    // command.
+                } catch (RuntimeException e) {
+                    // The failure may result from seeing a partially applied command.
                     if (rowsLock.validate(stamp)) {
                         throw e;
                     }

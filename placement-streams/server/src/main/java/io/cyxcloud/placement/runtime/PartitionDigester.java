@@ -53,8 +53,8 @@ public final class PartitionDigester {
         try {
             DigestScan scan = new DigestScan(filter);
             PartitionDigest result = null;
-            rows.setDigestScan(
-                    scan); // Safe to register here, because the scan has not passed any key yet.
+            // Safe to register here, because the scan has not passed any key yet.
+            rows.setDigestScan(scan);
             while (result == null) {
                 if (System.nanoTime() - deadlineNs > 0) {
                     throw new TimeoutException("the digest was not computed in time");

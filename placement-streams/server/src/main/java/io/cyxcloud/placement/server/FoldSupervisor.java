@@ -188,8 +188,8 @@ final class FoldSupervisor implements AutoCloseable {
             streams = startFolds();
         }
         if (state.finding() != null) {
-            evidence.report(
-                    state.finding()); // a finding by another instance suspends deletion here too
+            // a finding by another instance suspends deletion here too
+            evidence.report(state.finding());
         }
     }
 

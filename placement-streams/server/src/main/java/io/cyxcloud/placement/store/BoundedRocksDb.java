@@ -90,8 +90,8 @@ public final class BoundedRocksDb implements RocksDBConfigSetter {
         // misses.
         options.setOptimizeFiltersForHits(false);
         options.setArenaBlockSize(ARENA_BYTES);
-        options.setAllowFAllocate(
-                false); // Preallocating 4 MiB per manifest would use up the reserve on a full disk.
+        // Preallocating 4 MiB per manifest would use up the reserve on a full disk.
+        options.setAllowFAllocate(false);
     }
 
     /** Does nothing, because the cache and buffers are shared for the life of the process. */

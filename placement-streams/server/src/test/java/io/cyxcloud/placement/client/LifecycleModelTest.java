@@ -89,7 +89,8 @@ class LifecycleModelTest {
         }
 
         @Override
-        public String toString() { // a marker created by expiration has an unpredictable id
+        public String toString() {
+            // a marker created by expiration has an unpredictable id
             return isMarker ? "marker of " + writtenMs : id.toString();
         }
     }

@@ -275,9 +275,8 @@ class GarbageModelTest {
         StreamId stream = new StreamId(Given.id(1_000_000L + number));
 
         long leaseEndMs = nowMs + LEASE_MS;
-        boolean placed =
-                random.nextInt(10)
-                        > 0; // Otherwise the writer was killed before it published the placement.
+        // Otherwise the writer was killed before it published the placement.
+        boolean placed = random.nextInt(10) > 0;
         if (placed) {
             placements.append(StreamWrites.placed(stream, nowMs, leaseEndMs), nowMs);
         }

@@ -299,11 +299,8 @@ class NodeFailureModelTest {
             ChunkEvent event = withoutLayout(original);
             List<ChunkEvent> before =
                     emitted.computeIfAbsent(event.chunk(), _ -> new ArrayList<>());
-            boolean alarm =
-                    event
-                            instanceof
-                            QuorumMissing; // may repeat if the placement arrived after the first
-            // alarm
+            // may repeat if the placement arrived after the first alarm
+            boolean alarm = event instanceof QuorumMissing;
             assertThat(alarm || before.isEmpty() || !before.getLast().equals(event))
                     .as("%s: %s twice", hint, event)
                     .isTrue();

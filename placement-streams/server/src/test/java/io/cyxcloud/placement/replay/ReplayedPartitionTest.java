@@ -121,8 +121,8 @@ class ReplayedPartitionTest {
             for (int i = 0; i < COMMANDS / 3; i++) {
                 step(round * COMMANDS + i);
             }
-            driver.advanceWallClockTime(
-                    Duration.ofSeconds(1)); // fires the punctuators that are due
+            // fires the punctuators that are due
+            driver.advanceWallClockTime(Duration.ofSeconds(1));
             driver.advanceWallClockTime(Duration.ofSeconds(1));
             for (MetadataTable table : MetadataTable.values()) {
                 assertThat(replayed(table, round + "-" + table))

@@ -146,8 +146,8 @@ class PointInTimeRestoreTest {
                         "",
                         restoreMs,
                         () -> {
-                            synchronized (
-                                    this) { // the id is requested just before a command is sent
+                            synchronized (this) {
+                                // the id is requested just before a command is sent
                                 commit("altered", 5);
                                 commit("gone", 6);
                                 commit("added", 7);

@@ -59,10 +59,8 @@ class CachedRowCounterTest {
     @Test
     void cachesCountsToLimitScanningToATenthOfTheTime() throws Exception {
         fill();
-        atEachRow =
-                CachedRowCounterTest
-                        ::takeAWhile; // 47 ms in total, so the result is cached for nine times as
-                                      // long
+        // 47 ms in total, so the result is cached for nine times as long
+        atEachRow = CachedRowCounterTest::takeAWhile;
         assertThat(counts.take(soon()).counts()).isEqualTo(ROWS);
         put("c-new");
         assertThat(counts.take(soon()).counts()).isEqualTo(ROWS);

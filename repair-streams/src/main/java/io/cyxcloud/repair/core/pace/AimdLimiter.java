@@ -63,8 +63,8 @@ final class AimdLimiter {
     }
 
     private void advance(long atMs) {
-        if (stepEndMs == 0
-                || atMs < stepEndMs - MINUTE_MS) { // first sample, or the clock was set back
+        if (stepEndMs == 0 || atMs < stepEndMs - MINUTE_MS) {
+            // first sample, or the clock was set back
             stepEndMs = atMs + STEP_MS;
             minuteEndMs = atMs + MINUTE_MS;
         }

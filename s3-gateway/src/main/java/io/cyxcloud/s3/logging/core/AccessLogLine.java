@@ -27,6 +27,7 @@ final class AccessLogLine {
      */
     static String format(AccessRecord request, String owner) {
         boolean signed = !request.accessKey().isEmpty();
+        // aclRequired
         List<String> fields =
                 List.of(
                         owner,
@@ -54,7 +55,7 @@ final class AccessLogLine {
                         NONE, // host header
                         NONE, // TLS version
                         NONE, // access point
-                        NONE); // aclRequired
+                        NONE);
         return String.join(" ", fields) + "\n";
     }
 

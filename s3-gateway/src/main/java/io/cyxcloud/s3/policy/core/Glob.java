@@ -9,8 +9,8 @@ record Glob(String pattern) {
         int p = 0;
         int t = 0;
         int star = -1;
-        int resume = 0; // the text position to backtrack to when the last star consumes one more
-        // character
+        // the text position to backtrack to when the last star consumes one more character
+        int resume = 0;
         while (t < text.length()) {
             char requested = p < pattern.length() ? pattern.charAt(p) : 0;
             boolean inPattern = p < pattern.length();

@@ -142,8 +142,8 @@ class LifecycleParserTest {
         assertRejected(legacy + newer, "InvalidRequest");
         assertRejected(newer + legacy, "InvalidRequest");
         assertRejected(legacy + legacy, "InvalidArgument");
-        assertRejected(
-                legacy + legacy.replace(">r<", ">s<"), "InvalidRequest"); // overlapping prefixes
+        // overlapping prefixes
+        assertRejected(legacy + legacy.replace(">r<", ">s<"), "InvalidRequest");
         assertRejected(legacy.replace(">r<", ">" + "r".repeat(256) + "<"), "InvalidArgument");
         assertRejected(legacy.replace("Enabled", "enabled"), "MalformedXML");
         assertRejected("", "MalformedXML");

@@ -380,8 +380,8 @@ class RequestParsingTest {
                     }
                 });
         Headers headers = Headers.of(fields);
-        assertThat(CustomerKey.ofSource(headers))
-                .isNull(); // the headers describe the destination, not the source
+        // the headers describe the destination, not the source
+        assertThat(CustomerKey.ofSource(headers)).isNull();
         if (!error.isEmpty()) {
             assertRejected(S3Error.valueOf(error), () -> RequestedEncryption.of(headers));
             return;

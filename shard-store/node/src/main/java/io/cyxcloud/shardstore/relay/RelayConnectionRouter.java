@@ -37,10 +37,8 @@ final class RelayConnectionRouter extends AbstractSniHandler<Channel> {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
             throws Exception {
         if (rejected) {
-            in.skipBytes(
-                    in
-                            .readableBytes()); // Remaining bytes are passed in again while the
-                                               // channel closes.
+            // Remaining bytes are passed in again while the channel closes.
+            in.skipBytes(in.readableBytes());
         } else if (in.getByte(in.readerIndex()) != (byte) (RelayTicket.MAGIC >> 24)) {
             super.decode(context, in, out);
         } else if (in.readableBytes() >= RelayTicket.PREAMBLE_SIZE_BYTES) {

@@ -141,11 +141,10 @@ class CredentialsNetworkTest {
             client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS);
             assertThat(server.stats().connectionsOverTcp()).isEqualTo(1);
             assertThat(received(silent)).as("datagrams of the first try").isPositive();
+            // The idle timeout has closed the connection.
             Awaitility.await()
                     .atMost(20, TimeUnit.SECONDS)
-                    .until(() ->
-                            server.connectionCount()
-                                    == 0); // The idle timeout has closed the connection.
+                    .until(() -> server.connectionCount() == 0);
             client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS);
             assertThat(server.stats().connectionsOverTcp()).isEqualTo(2);
             assertThat(received(silent)).as("QUIC is not tried again so soon").isZero();

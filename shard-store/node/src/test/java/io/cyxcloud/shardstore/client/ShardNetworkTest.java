@@ -509,8 +509,8 @@ class ShardNetworkTest {
     private static byte[] take(ByteBuf bytes) {
         byte[] copy = new byte[bytes.readableBytes()];
         bytes.readBytes(copy);
-        assertThat(bytes.release())
-                .isEqualTo(copy.length > 0); // Empty buffers are not reference-counted.
+        // Empty buffers are not reference-counted.
+        assertThat(bytes.release()).isEqualTo(copy.length > 0);
         return copy;
     }
 

@@ -182,8 +182,8 @@ final class ShardEngineTest {
                 .isInstanceOfSatisfying(
                         ShardException.class,
                         e -> assertThat(e.failure()).isEqualTo(ShardFailure.CORRUPT));
-        assertThat(TestShards.read(engine, BIG, 0, 10))
-                .hasSize(10); // Other blocks remain readable.
+        // Other blocks remain readable.
+        assertThat(TestShards.read(engine, BIG, 0, 10)).hasSize(10);
 
         assertStored(TestShards.put(engine, BIG));
         assertThat(TestShards.read(engine, BIG, 0, size)).isEqualTo(TestShards.bytes(BIG));

@@ -27,8 +27,8 @@ public final class TestDirectories {
                     Files.copy(path, target);
                 }
             } catch (NoSuchFileException e) {
-                assertThat(path)
-                        .hasParent(from.resolve("index")); // RocksDB deleted the file concurrently.
+                // RocksDB deleted the file concurrently.
+                assertThat(path).hasParent(from.resolve("index"));
             }
         }
         return to;

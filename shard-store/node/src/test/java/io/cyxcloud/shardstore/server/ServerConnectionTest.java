@@ -200,8 +200,8 @@ class ServerConnectionTest {
         sendHello();
         shards.shards.put(shard(), new byte[300_000]);
         channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
-        assertThat(exchange(new Frame.Get(1, shard(), 0, 300_000)))
-                .hasSize(1); // Only GET_BEGIN is sent.
+        // Only GET_BEGIN is sent.
+        assertThat(exchange(new Frame.Get(1, shard(), 0, 300_000))).hasSize(1);
         assertThat(admission.nodeBudget().byteCount()).isGreaterThan(300_000);
         Awaitility.await()
                 .atMost(5, TimeUnit.SECONDS)

@@ -56,9 +56,10 @@ public record Tariff(BigDecimal gibHour, BigDecimal gibOut) {
     }
 
     private BigDecimal earned(AccountUsage line) {
+        // Division by a power of two is exact.
         return BigDecimal.valueOf(line.byteHours())
                 .multiply(gibHour)
                 .add(BigDecimal.valueOf(line.egressBytes()).multiply(gibOut))
-                .divide(GIB); // Division by a power of two is exact.
+                .divide(GIB);
     }
 }

@@ -170,9 +170,8 @@ public final class SolanaLedger implements PaymentLedger {
                             Map.of("encoding", "base64", "preflightCommitment", "confirmed")));
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of(
-                    String.valueOf(
-                            e.getMessage())); // The next status check determines the outcome.
+            // The next status check determines the outcome.
+            return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 

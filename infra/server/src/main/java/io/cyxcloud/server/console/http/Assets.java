@@ -57,11 +57,12 @@ final class Assets {
                 .method(HttpMethod.GET)
                 .method(HttpMethod.HEAD)
                 .handler(call -> {
+                    // Vert.x omits the body for HEAD.
                     var _ =
                             call.response()
                                     .putHeader("Content-Type", type)
                                     .putHeader("Content-Length", String.valueOf(bytes.length()))
-                                    .end(bytes); // Vert.x omits the body for HEAD.
+                                    .end(bytes);
                 });
     }
 

@@ -60,9 +60,9 @@ final class EventWriter implements EventBroadcaster.Listener {
             if (waiting == pendingMax + 1) {
                 context.runOnContext(_ -> {
                     onDropped.accept(this);
-                    response
-                            .reset(); // This is queued behind the stalled writes; the idle timeout
-                                      // then closes the connection.
+                    // This is queued behind the stalled writes; the idle timeout then closes the
+                    // connection.
+                    response.reset();
                 });
             }
             return;

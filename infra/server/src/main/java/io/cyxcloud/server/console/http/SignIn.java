@@ -70,11 +70,8 @@ final class SignIn {
         ConsoleAccessLevel accessLevel = null;
         for (Map.Entry<ConsoleAccessLevel, RootCredentials> one : keyPairs.entrySet()) {
             boolean isKeyRight = constantTimeEquals(accessKey, one.getValue().accessKey());
-            boolean isSecretRight =
-                    constantTimeEquals(
-                            secret,
-                            one.getValue()
-                                    .secret()); // Always compare both, to keep the timing constant.
+            // Always compare both, to keep the timing constant.
+            boolean isSecretRight = constantTimeEquals(secret, one.getValue().secret());
             if (isKeyRight && isSecretRight) {
                 accessLevel = one.getKey();
             }

@@ -108,12 +108,8 @@ public final class InlineObjectFold {
             }
             long atMs = 0;
             for (var row : state.versions().reversed()) {
-                atMs =
-                        Math.max(
-                                atMs,
-                                row
-                                        .modifiedMs()); // Keep the log order even if the gateways'
-                                                        // clocks differ.
+                // Keep the log order even if the gateways' clocks differ.
+                atMs = Math.max(atMs, row.modifiedMs());
                 if (row instanceof ObjectRow object && object.version().body() instanceof Inline) {
                     versions.add(found(bucket, name.key(), object.version(), atMs));
                 }

@@ -76,9 +76,8 @@ public final class RetryingQueryClient implements AutoCloseable {
      * deadline.
      */
     public <T> List<T> inParallel(List<Supplier<T>> calls, Deadline deadline) {
-        Deadline graceDeadline =
-                deadline.extendedBy(
-                        DEADLINE_GRACE); // the call's own error is more informative than a timeout
+        // the call's own error is more informative than a timeout
+        Deadline graceDeadline = deadline.extendedBy(DEADLINE_GRACE);
         List<CompletableFuture<T>> futures = new ArrayList<>();
         calls.forEach(call -> futures.add(CompletableFuture.supplyAsync(call, parallel)));
         List<T> results = new ArrayList<>();

@@ -217,10 +217,8 @@ public final class StreamFold {
                 if (endMs > 0 && endMs <= nowMs) {
                     yield Due.DELETE;
                 }
-                boolean committed =
-                        !row.sources()
-                                .isEmpty(); // also checked if released, because it is readable
-                // during the history window
+                // also checked if released, because it is readable during the history window
+                boolean committed = !row.sources().isEmpty();
                 yield committed && row.checkMs() > 0 && row.checkMs() <= nowMs
                         ? Due.CHECK
                         : Due.NOTHING;

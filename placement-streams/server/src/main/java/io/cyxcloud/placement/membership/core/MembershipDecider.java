@@ -140,9 +140,8 @@ public final class MembershipDecider {
         deferredFailures = 0;
         if (nowMs - Math.max(lastAnyHeartbeatMs, silenceFloorMs) >= limits.quietMs()
                 && map.nodes().size() >= limits.massNodesMin()) {
-            return List
-                    .of(); // No heartbeats arrive at all, so this process is assumed to be
-                           // isolated.
+            // No heartbeats arrive at all, so this process is assumed to be isolated.
+            return List.of();
         }
         List<NodeEvent> events = new ArrayList<>();
         for (NodeInfo node : map.nodes()) {
@@ -249,9 +248,8 @@ public final class MembershipDecider {
                 }
                 if (nowMs - failureDeferredMs.getOrDefault(node.id(), 0L)
                         < limits.suspectedAfterMs()) {
-                    yield Optional
-                            .empty(); // Grace period: the other silent nodes are returning one by
-                                      // one.
+                    // Grace period: the other silent nodes are returning one by one.
+                    yield Optional.empty();
                 }
                 yield Optional.of(
                         new NodeFailed(node.id(), "silent for " + silentMs + " ms", nowMs));

@@ -150,8 +150,8 @@ public final class StreamReferences {
             CommandPosition position,
             List<StreamEvent> derived) {
         Set<VersionId> versions = Set.copyOf(erased.versions());
-        Set<StreamEvent> released =
-                new LinkedHashSet<>(); // The history can contain a version more than once.
+        // The history can contain a version more than once.
+        Set<StreamEvent> released = new LinkedHashSet<>();
         Stream.concat(before.versions().stream(), before.history().rows().stream())
                 .filter(version -> versions.contains(version.id()))
                 .filter(ObjectRow.class::isInstance)

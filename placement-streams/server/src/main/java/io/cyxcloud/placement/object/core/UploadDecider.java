@@ -30,8 +30,8 @@ final class UploadDecider {
 
     static Decision<ObjectEvent, ObjectReply> start(ObjectState state, StartUpload start) {
         if (state.upload() != null) {
-            return Decision.reply(
-                    new ObjectAccepted()); // Upload ids are random, so this is a retry.
+            // Upload ids are random, so this is a retry.
+            return Decision.reply(new ObjectAccepted());
         }
         if (start.template().retention() != null || start.template().legalHold()) {
             if (!state.rules().objectLock()) {

@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.Map;
 
 class ExpirationsTest {
+    // Last modified on 1970-01-01.
     private static final ObjectVersion OBJECT =
-            Given.version(1, 10)
-                    .withTags(Map.of("a", "1", "b", "2")); // Last modified on 1970-01-01.
+            Given.version(1, 10).withTags(Map.of("a", "1", "b", "2"));
 
     private static long ms(String time) {
         return Instant.parse(time).toEpochMilli();

@@ -161,10 +161,8 @@ public final class DiskSegmentFiles implements SegmentFiles {
                 reserve.allocate(reserveBytes);
             }
         } catch (IOException e) {
-            LOG.debug(
-                    "could not read the free space of {}",
-                    directory,
-                    e); // health() reports this failure.
+            // health() reports this failure.
+            LOG.debug("could not read the free space of {}", directory, e);
         }
     }
 

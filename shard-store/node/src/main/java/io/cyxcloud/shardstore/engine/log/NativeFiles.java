@@ -85,9 +85,8 @@ final class NativeFiles {
             Linker linker = Linker.nativeLinker();
             SymbolLookup library = linker.defaultLookup();
             var integer = ValueLayout.JAVA_INT;
-            var offset =
-                    ValueLayout
-                            .JAVA_LONG; // off_t is 64 bits on the platforms that have both calls.
+            // off_t is 64 bits on the platforms that have both calls.
+            var offset = ValueLayout.JAVA_LONG;
             var address = ValueLayout.ADDRESS;
             return new Calls(
                     linker.downcallHandle(

@@ -170,10 +170,8 @@ final class DiskMaintenanceTest {
         }
         await().atMost(TIMEOUT).until(() -> Files.exists(TestDirectories.segment(directory, 1)));
         assertThat(corrupt).isEmpty();
-        TestDirectories.flipBit(
-                TestDirectories.segment(directory, 0),
-                20,
-                1); // Corrupts the first record's header.
+        // Corrupts the first record's header.
+        TestDirectories.flipBit(TestDirectories.segment(directory, 0), 20, 1);
         LogPoint recordEnd = endPositions.getOrDefault(TestShards.id(BIG), LogPoint.START);
         assertThat(recordEnd.segment()).isZero();
         TestDirectories.flipBit(
