@@ -7,7 +7,6 @@ import io.cyxcloud.ingest.crypto.KeyProvider;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyChoice;
 import io.cyxcloud.ingest.keys.KeyRing;
-
 import java.nio.charset.StandardCharsets;
 
 /**

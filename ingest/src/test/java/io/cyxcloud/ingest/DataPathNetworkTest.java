@@ -26,12 +26,6 @@ import io.cyxcloud.shardstore.client.ShardClientConfig;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.testkit.Seeds;
 import io.cyxcloud.testkit.TestAuthority;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -43,6 +37,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the data path with RS(4,2) over mutual TLS against six nodes with real disks. */
 class DataPathNetworkTest {

@@ -41,12 +41,6 @@ import io.cyxcloud.ingest.keys.KeyChoice;
 import io.cyxcloud.ingest.read.LabelReader.LabelledChunk;
 import io.cyxcloud.testkit.Seeds;
 import io.netty.buffer.ByteBuf;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -61,6 +55,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class DataPathTest {
     private static final int CHUNK = 1 << 20;

@@ -9,7 +9,6 @@ import io.cyxcloud.perf.repair.BenchRebalanceCommand;
 import io.cyxcloud.perf.repair.BenchRepairCommand;
 import io.cyxcloud.perf.s3.BenchS3Command;
 import io.cyxcloud.perf.transport.BenchTransportCommand;
-
 import picocli.CommandLine.Command;
 
 /** The {@code cyxcloud bench} command, which only groups its subcommands. */

@@ -8,14 +8,12 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 import io.cyxcloud.repair.core.pace.ReadLatencyThrottler;
 import io.cyxcloud.repair.core.pace.ThrottleLimits;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Consumes heartbeats on its own thread and publishes the resulting background throttle.
@@ -108,7 +106,7 @@ final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable 
             loggedFraction = fraction;
             LOG.info(
                     "repair and rebalancing use {} % of their budget: gateway read latency at the"
-                        + " nodes is {} us, baseline {} us",
+                            + " nodes is {} us, baseline {} us",
                     Math.round(100 * fraction),
                     Math.round(foreground.latencyUs()),
                     Math.round(foreground.baselineUs()));

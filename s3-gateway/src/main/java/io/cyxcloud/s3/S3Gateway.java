@@ -16,10 +16,8 @@ import io.cyxcloud.s3.inventory.InventoryWriter;
 import io.cyxcloud.s3.logging.AccessLogObjectWriter;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.RequestListener;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** A running S3 endpoint. Thread-safe. Does not own the metadata client or the data path. */
 public final class S3Gateway implements AutoCloseable {

@@ -18,16 +18,14 @@ import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.request.RequestContext;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests SSE-C keys sent without TLS, using requests with simulated peer addresses. */
 class CustomerKeysInClearTest {

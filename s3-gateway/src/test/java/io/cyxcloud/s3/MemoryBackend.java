@@ -9,7 +9,6 @@ import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.body.RequestBody;
 import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.request.Backend;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,6 @@ package io.cyxcloud.s3;
 import io.cyxcloud.s3.operations.core.ApiOperation;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.Query;
-
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;

@@ -4,7 +4,6 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
-
 import org.jspecify.annotations.Nullable;
 
 /** Events of {@code cyx.bucket-events}. */

@@ -2,7 +2,6 @@ package io.cyxcloud.events.bucket;
 
 import io.cyxcloud.events.value.LockMode;
 import io.cyxcloud.events.value.Retention;
-
 import java.time.Instant;
 import java.time.ZoneOffset;
 

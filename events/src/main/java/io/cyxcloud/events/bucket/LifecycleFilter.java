@@ -1,8 +1,7 @@
 package io.cyxcloud.events.bucket;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the objects that a lifecycle rule applies to. All specified conditions must match.

@@ -1,7 +1,6 @@
 package io.cyxcloud.events.chunk;
 
 import io.cyxcloud.events.value.ChunkId;
-
 import java.util.List;
 
 /**

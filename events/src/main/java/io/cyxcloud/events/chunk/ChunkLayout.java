@@ -2,7 +2,6 @@ package io.cyxcloud.events.chunk;
 
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
-
 import java.util.List;
 
 /**

@@ -3,7 +3,6 @@ package io.cyxcloud.events.chunk;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
-
 import java.util.List;
 
 /**

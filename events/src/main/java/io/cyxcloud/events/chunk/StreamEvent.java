@@ -3,7 +3,6 @@ package io.cyxcloud.events.chunk;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.StreamId;
-
 import java.util.List;
 
 /**

@@ -1,9 +1,8 @@
 package io.cyxcloud.events.codec;
 
+import java.io.IOException;
 import org.apache.avro.Schema;
 import org.apache.avro.io.BinaryDecoder;
-
-import java.io.IOException;
 
 /**
  * Checks the lengths and counts in an Avro binary against its size, without allocating. Avro's

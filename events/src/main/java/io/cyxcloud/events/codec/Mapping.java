@@ -1,10 +1,9 @@
 package io.cyxcloud.events.codec;
 
+import java.io.IOException;
 import org.apache.avro.io.Decoder;
 import org.apache.avro.io.Encoder;
 import org.jspecify.annotations.Nullable;
-
-import java.io.IOException;
 
 /**
  * A precomputed conversion between one Java type and the Avro object and binary forms of one

@@ -1,14 +1,6 @@
 package io.cyxcloud.events.codec;
 
 import io.cyxcloud.events.value.Bytes;
-
-import org.apache.avro.Schema;
-import org.apache.avro.generic.GenericFixed;
-import org.apache.avro.io.Decoder;
-import org.apache.avro.io.Encoder;
-import org.apache.avro.specific.SpecificData;
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodType;
@@ -26,6 +18,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import org.apache.avro.Schema;
+import org.apache.avro.generic.GenericFixed;
+import org.apache.avro.io.Decoder;
+import org.apache.avro.io.Encoder;
+import org.apache.avro.specific.SpecificData;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the {@link Mapping} for a Java type and a schema. */
 final class Mappings {

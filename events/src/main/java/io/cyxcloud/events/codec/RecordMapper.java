@@ -1,14 +1,12 @@
 package io.cyxcloud.events.codec;
 
 import io.cyxcloud.events.value.Bytes;
-
-import org.apache.avro.Schema;
-import org.apache.avro.generic.IndexedRecord;
-import org.apache.avro.specific.SpecificRecordBase;
-
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.avro.Schema;
+import org.apache.avro.generic.IndexedRecord;
+import org.apache.avro.specific.SpecificRecordBase;
 
 /**
  * Maps Java records to and from the generated Avro classes by field name. This confines Avro to

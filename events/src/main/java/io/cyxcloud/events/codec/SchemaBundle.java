@@ -1,8 +1,5 @@
 package io.cyxcloud.events.codec;
 
-import org.apache.avro.Schema;
-import org.apache.avro.SchemaNormalization;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -14,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.avro.Schema;
+import org.apache.avro.SchemaNormalization;
 
 /**
  * Looks up schemas by id. Contains every version of every schema, from {@value #HISTORY} in the jar

@@ -1,10 +1,6 @@
 package io.cyxcloud.events.codec;
 
 import io.cyxcloud.events.codec.SchemaBundle.Version;
-
-import org.apache.avro.Schema;
-import org.apache.avro.SchemaParseException;
-
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,6 +21,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.apache.avro.Schema;
+import org.apache.avro.SchemaParseException;
 
 /**
  * Client for an optional Apicurio Registry. Publishes the bundled schemas under the ids that

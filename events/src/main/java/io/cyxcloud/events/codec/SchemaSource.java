@@ -1,8 +1,7 @@
 package io.cyxcloud.events.codec;
 
-import org.apache.avro.Schema;
-
 import java.util.Optional;
+import org.apache.avro.Schema;
 
 /** A source of schemas that are bundled only with newer software. Thread-safe. */
 public interface SchemaSource {

@@ -1,9 +1,8 @@
 package io.cyxcloud.events.codec;
 
-import org.apache.avro.util.ClassSecurityValidator;
-
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.avro.util.ClassSecurityValidator;
 
 /**
  * Registers the packages of the generated classes with Avro, which instantiates only trusted

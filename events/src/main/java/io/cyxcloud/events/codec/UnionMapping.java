@@ -1,13 +1,12 @@
 package io.cyxcloud.events.codec;
 
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import org.apache.avro.generic.IndexedRecord;
 import org.apache.avro.io.Decoder;
 import org.apache.avro.io.Encoder;
 import org.jspecify.annotations.Nullable;
-
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
 
 /** Maps an Avro union: a choice of records, optionally with null, or a single nullable type. */
 final class UnionMapping implements Mapping {

@@ -2,7 +2,6 @@ package io.cyxcloud.events.identity;
 
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.Quota;
-
 import org.jspecify.annotations.Nullable;
 
 /** Commands of {@code cyx.identity-commands}. Times are Unix ms from the sender's clock. */

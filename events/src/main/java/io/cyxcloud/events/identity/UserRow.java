@@ -1,7 +1,6 @@
 package io.cyxcloud.events.identity;
 
 import io.cyxcloud.events.value.Quota;
-
 import java.util.List;
 
 /**

@@ -1,9 +1,8 @@
 package io.cyxcloud.events.log;
 
-import org.apache.kafka.common.errors.InterruptException;
-
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.common.errors.InterruptException;
 
 /**
  * Flushes a producer as soon as records stop arriving. A lone record is sent immediately. Under

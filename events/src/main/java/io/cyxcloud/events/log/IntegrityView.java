@@ -3,7 +3,6 @@ package io.cyxcloud.events.log;
 import io.cyxcloud.events.integrity.IntegrityEvent;
 import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.topic.Topics;
-
 import java.time.Duration;
 import java.util.function.Consumer;
 

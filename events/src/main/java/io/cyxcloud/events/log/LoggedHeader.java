@@ -1,7 +1,6 @@
 package io.cyxcloud.events.log;
 
 import io.cyxcloud.events.value.Bytes;
-
 import org.jspecify.annotations.Nullable;
 
 /** A Kafka record header. */

@@ -2,13 +2,11 @@ package io.cyxcloud.events.log;
 
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.value.Bytes;
-
+import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
-
-import java.util.List;
-import java.util.Optional;
 
 /**
  * An undecoded Kafka record from any topic. Log exports consist of these.

@@ -6,13 +6,6 @@ import io.cyxcloud.events.codec.SchemaSource;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.SchemaAdded;
 import io.cyxcloud.events.topic.Topics;
-
-import org.apache.avro.AvroRuntimeException;
-import org.apache.avro.Schema;
-import org.apache.kafka.common.KafkaException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.apache.avro.AvroRuntimeException;
+import org.apache.avro.Schema;
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The schemas stored in the log itself. Newer software publishes its schemas before using them, so

@@ -1,14 +1,12 @@
 package io.cyxcloud.events.log;
 
 import io.cyxcloud.events.topic.Topic;
-
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Computes recent record rates from topic offsets, with two broker requests regardless of volume.

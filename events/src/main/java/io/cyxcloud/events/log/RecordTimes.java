@@ -1,13 +1,11 @@
 package io.cyxcloud.events.log;
 
 import io.cyxcloud.events.topic.Topic;
-
+import java.time.Duration;
+import java.util.OptionalLong;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-
-import java.time.Duration;
-import java.util.OptionalLong;
 
 /**
  * Looks up the timestamp of a record. Each lookup opens a new connection, so use it only for

@@ -1,5 +1,7 @@
 package io.cyxcloud.events.log;
 
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.ForwardingAdmin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
@@ -7,9 +9,6 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.metrics.KafkaMetric;
-
-import java.util.Map;
-import java.util.concurrent.ExecutionException;
 
 /**
  * An admin client that retries offset lookups with short timeouts. Thread-safe.

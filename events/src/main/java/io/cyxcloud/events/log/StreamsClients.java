@@ -1,12 +1,11 @@
 package io.cyxcloud.events.log;
 
+import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.processor.internals.DefaultKafkaClientSupplier;
-
-import java.util.Map;
 
 /**
  * Supplies the default Kafka Streams clients, except for an admin client that recovers quickly from

@@ -2,7 +2,6 @@ package io.cyxcloud.events.node;
 
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.NodeId;
-
 import java.util.List;
 
 /**

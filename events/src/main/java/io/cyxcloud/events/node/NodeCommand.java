@@ -2,7 +2,6 @@ package io.cyxcloud.events.node;
 
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
-
 import java.util.List;
 
 /**

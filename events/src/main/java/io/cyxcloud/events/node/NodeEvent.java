@@ -4,7 +4,6 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
-
 import org.jspecify.annotations.Nullable;
 
 /** Events of {@code cyx.node-events}: changes in cluster membership. Times are Unix ms. */

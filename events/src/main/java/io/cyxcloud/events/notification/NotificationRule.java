@@ -1,8 +1,7 @@
 package io.cyxcloud.events.notification;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes matching object events to a notification target.

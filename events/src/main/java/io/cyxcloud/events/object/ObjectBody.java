@@ -3,7 +3,6 @@ package io.cyxcloud.events.object;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.WrappedKey;
-
 import java.util.List;
 
 /** The content of an object or a part, or a reference to it. */

@@ -9,11 +9,9 @@ import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Events of {@code cyx.object-events}. The state of an object partition is the fold of these

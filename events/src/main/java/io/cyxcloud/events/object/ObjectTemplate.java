@@ -1,10 +1,8 @@
 package io.cyxcloud.events.object;
 
 import io.cyxcloud.events.value.Retention;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The attributes that CreateMultipartUpload sets for the object that CompleteMultipartUpload

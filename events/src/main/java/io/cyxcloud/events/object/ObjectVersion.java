@@ -3,11 +3,9 @@ package io.cyxcloud.events.object;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.VersionId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Base64;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One version of an object, as written by a commit.

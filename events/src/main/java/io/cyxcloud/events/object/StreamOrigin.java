@@ -1,10 +1,8 @@
 package io.cyxcloud.events.object;
 
 import io.cyxcloud.events.value.UploadId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The object or part that a stream was written for, as known before its first byte.

@@ -1,7 +1,6 @@
 package io.cyxcloud.events.query;
 
 import io.cyxcloud.events.value.UploadId;
-
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,7 +4,6 @@ import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
-
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -11,11 +11,9 @@ import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.SettingRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DeletionId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The response to a {@link MetadataQuery}. A non-null {@code fencedBy} is the deletion attempt that

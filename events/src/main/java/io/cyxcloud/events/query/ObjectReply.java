@@ -4,10 +4,8 @@ import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The decider's reply to an object command. */
 public sealed interface ObjectReply {

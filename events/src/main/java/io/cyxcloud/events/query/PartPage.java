@@ -2,10 +2,8 @@ package io.cyxcloud.events.query;
 
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.state.UploadRow;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A multipart upload and one page of its parts.

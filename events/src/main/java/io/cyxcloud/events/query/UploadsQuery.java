@@ -2,7 +2,6 @@ package io.cyxcloud.events.query;
 
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.UploadId;
-
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,8 @@
 package io.cyxcloud.events.query;
 
 import io.cyxcloud.events.value.VersionName;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One page of a version listing.

@@ -3,7 +3,6 @@ package io.cyxcloud.events.repair;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
-
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,7 +2,6 @@ package io.cyxcloud.events.repair;
 
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
-
 import java.util.List;
 
 /** Events of {@code cyx.repair-events}: the outcomes of repairs. Times are Unix ms. */

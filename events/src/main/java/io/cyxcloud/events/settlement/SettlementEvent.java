@@ -1,7 +1,6 @@
 package io.cyxcloud.events.settlement;
 
 import io.cyxcloud.events.usage.Day;
-
 import java.util.List;
 
 /**

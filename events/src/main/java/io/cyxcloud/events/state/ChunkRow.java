@@ -3,10 +3,8 @@ package io.cyxcloud.events.state;
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.value.NodeId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stored state of a chunk, folded from placements and shard events.

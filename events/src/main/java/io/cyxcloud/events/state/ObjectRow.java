@@ -4,7 +4,6 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
-
 import org.jspecify.annotations.Nullable;
 
 /**

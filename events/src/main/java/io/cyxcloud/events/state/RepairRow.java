@@ -5,12 +5,10 @@ import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.value.NodeId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The repair state of a chunk that is degraded or has draining shards. Times are Unix ms.

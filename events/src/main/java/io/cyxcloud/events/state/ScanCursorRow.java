@@ -1,7 +1,6 @@
 package io.cyxcloud.events.state;
 
 import io.cyxcloud.events.value.StreamId;
-
 import java.util.UUID;
 
 /**

@@ -2,7 +2,6 @@ package io.cyxcloud.events.state;
 
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.OwnerId;
-
 import java.util.List;
 
 /**

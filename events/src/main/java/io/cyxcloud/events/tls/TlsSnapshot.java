@@ -1,7 +1,6 @@
 package io.cyxcloud.events.tls;
 
 import io.cyxcloud.events.value.TlsFiles;
-
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;

@@ -8,15 +8,13 @@ import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.StreamId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds record keys and maps them to partitions. Writers set the partition explicitly, so the

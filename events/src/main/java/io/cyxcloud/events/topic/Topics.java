@@ -25,7 +25,6 @@ import io.cyxcloud.events.topic.Topic.Partitioning;
 import io.cyxcloud.events.topic.Topic.TopicRetention;
 import io.cyxcloud.events.usage.UsageEvent;
 import io.cyxcloud.events.value.ClusterMap;
-
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -123,7 +122,7 @@ public final class Topics {
             new Topic<>(
                     "cyx.node-events",
                     "nodes joined, suspected, failed, returned, draining, offline; command"
-                        + " outcomes",
+                            + " outcomes",
                     NodeEvent.class,
                     Partitioning.ONE,
                     TopicRetention.FOREVER);

@@ -1,11 +1,10 @@
 package io.cyxcloud.events.trace;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The trace of the request that a thread is working on. Most requests are not traced. The context

@@ -1,7 +1,6 @@
 package io.cyxcloud.events.usage;
 
 import io.cyxcloud.events.value.CommandId;
-
 import java.util.List;
 import java.util.Map;
 

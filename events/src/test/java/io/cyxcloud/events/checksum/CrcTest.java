@@ -9,9 +9,6 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.WrappedKey;
-
-import org.junit.jupiter.api.Test;
-
 import java.math.BigInteger;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -25,6 +22,7 @@ import java.util.UUID;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
+import org.junit.jupiter.api.Test;
 
 /** Tests CRC combination and S3's multipart checksums. */
 class CrcTest {

@@ -2,10 +2,9 @@ package io.cyxcloud.events.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
-
 import java.util.Map;
 import java.util.SequencedMap;
+import org.junit.jupiter.api.Test;
 
 class BoundedMapsTest {
 

@@ -3,12 +3,11 @@ package io.cyxcloud.events.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Test;
-
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 /**
  * Tests LRC(12,2,2). Its groups are shards 0-5 with parity 12 and shards 6-11 with parity 13.

@@ -46,7 +46,11 @@ import io.cyxcloud.cli.transfer.RemoveCommand;
 import io.cyxcloud.cli.users.UserCommand;
 import io.cyxcloud.server.config.ConfigException;
 import io.cyxcloud.server.error.OperatorException;
-
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -56,12 +60,6 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.UnmatchedArgumentException;
-
-import java.io.PrintWriter;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.ServiceLoader;
-import java.util.Set;
 
 /** The {@code cyxcloud} command. Exit codes: 0 for success, 1 for failure, 2 for a usage error. */
 @Command(

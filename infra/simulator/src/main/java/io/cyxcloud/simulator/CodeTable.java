@@ -1,7 +1,6 @@
 package io.cyxcloud.simulator;
 
 import io.cyxcloud.events.value.CodeFamily;
-
 import java.util.Arrays;
 import java.util.BitSet;
 

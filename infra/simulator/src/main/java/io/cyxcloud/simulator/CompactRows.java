@@ -6,12 +6,10 @@ import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.RepairRow;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores rows in primitive arrays, and as objects only if the arrays cannot reproduce them exactly.

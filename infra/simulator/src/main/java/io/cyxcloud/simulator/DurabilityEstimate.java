@@ -4,12 +4,10 @@ import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.simulator.durability.FailureModel;
 import io.cyxcloud.simulator.durability.MarkovChain;
 import io.cyxcloud.simulator.durability.MonteCarlo;
-
-import org.HdrHistogram.Histogram;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.HdrHistogram.Histogram;
 
 /**
  * A chunk durability estimate based on the repair times that a run measured. Pure.

@@ -2,7 +2,6 @@ package io.cyxcloud.simulator;
 
 import io.cyxcloud.simulator.HistoryDigest.Kind;
 import io.cyxcloud.simulator.SimDisks.ShardCopy;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -4,7 +4,6 @@ import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.state.ChunkRow;
-
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Supplier;

@@ -2,12 +2,10 @@ package io.cyxcloud.simulator;
 
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.RepairRow;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Stores every row as an object, which takes a few kilobytes per chunk. */
 final class FullRows implements SimRowStore {

@@ -7,7 +7,6 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
-
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -31,11 +31,9 @@ import io.cyxcloud.repair.core.RepairLimits;
 import io.cyxcloud.repair.core.RepairLoad;
 import io.cyxcloud.repair.core.TaskRepairLoad;
 import io.cyxcloud.repair.core.Urgency;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The simulator's only access to production logic: every decision and fold goes through this class.

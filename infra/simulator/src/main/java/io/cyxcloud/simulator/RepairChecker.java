@@ -16,14 +16,12 @@ import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.RepairRow;
 import io.cyxcloud.events.value.NodeId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks each chunk event and repair step against its own independent record. It uses none of the

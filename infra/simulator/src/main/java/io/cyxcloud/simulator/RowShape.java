@@ -9,7 +9,6 @@ import io.cyxcloud.events.state.ChunkShape;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

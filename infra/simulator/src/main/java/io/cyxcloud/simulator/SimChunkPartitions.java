@@ -13,7 +13,6 @@ import io.cyxcloud.placement.chunk.core.ChunkTransition;
 import io.cyxcloud.simulator.HistoryDigest.Kind;
 import io.cyxcloud.simulator.SimDisks.ShardCopy;
 import io.cyxcloud.simulator.SimLog.Topic;
-
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,6 @@ package io.cyxcloud.simulator;
 
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
-
 import java.util.function.Supplier;
 
 /** The state shared by the components of one simulation. Not thread-safe. */

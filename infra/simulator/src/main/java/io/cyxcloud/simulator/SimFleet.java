@@ -2,7 +2,6 @@ package io.cyxcloud.simulator;
 
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

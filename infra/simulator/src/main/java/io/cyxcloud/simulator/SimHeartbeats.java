@@ -6,7 +6,6 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.placement.membership.core.MembershipDecider;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -3,7 +3,6 @@ package io.cyxcloud.simulator;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
-
 import java.util.Arrays;
 
 /** The true state of a simulated node, regardless of how the cluster sees it. Not thread-safe. */

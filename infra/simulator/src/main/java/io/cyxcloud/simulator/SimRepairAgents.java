@@ -13,7 +13,6 @@ import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
 import io.cyxcloud.placement.chunk.core.UnavailableNodes;
 import io.cyxcloud.simulator.HistoryDigest.Kind;
 import io.cyxcloud.simulator.SimLog.Topic;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -17,15 +17,13 @@ import io.cyxcloud.repair.core.RepairLoad;
 import io.cyxcloud.repair.core.TaskRepairLoad;
 import io.cyxcloud.repair.core.Urgency;
 import io.cyxcloud.simulator.HistoryDigest.Kind;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates the repair processor of one partition. It folds chunk events and repair outcomes, and

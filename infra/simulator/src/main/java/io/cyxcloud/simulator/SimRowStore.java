@@ -2,7 +2,6 @@ package io.cyxcloud.simulator;
 
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.RepairRow;
-
 import org.jspecify.annotations.Nullable;
 
 /** Stores the rows that the production folds operate on, by chunk number. Not thread-safe. */

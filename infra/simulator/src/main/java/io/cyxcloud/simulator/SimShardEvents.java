@@ -9,7 +9,6 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.simulator.SimDisks.ShardCopy;
 import io.cyxcloud.simulator.SimLog.Topic;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -9,15 +9,13 @@ import io.cyxcloud.placement.selection.core.PlacementChoice.TooFewNodes;
 import io.cyxcloud.repair.core.RepairLoad;
 import io.cyxcloud.simulator.HistoryDigest.Kind;
 import io.cyxcloud.simulator.SimLog.Topic;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One deterministic simulation run. Nodes join, chunks are placed, faults are injected for a

@@ -1,14 +1,11 @@
 package io.cyxcloud.simulator;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.cyxcloud.events.json.Json;
-
-import org.HdrHistogram.Histogram;
-
 import java.util.Formatter;
 import java.util.Locale;
 import java.util.Optional;
+import org.HdrHistogram.Histogram;
 
 /** Formats a simulation outcome as text, JSON or an SVG plot. Pure. */
 public final class SimulationReport {

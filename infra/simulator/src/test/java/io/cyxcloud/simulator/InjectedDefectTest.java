@@ -2,11 +2,10 @@ package io.cyxcloud.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 /**
  * Checks that the simulator detects every injected defect, and prints the seed and invariant that

@@ -3,10 +3,8 @@ package io.cyxcloud.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.value.StorageClass;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /**
  * Tests the simulator. {@code -Dseed=N} sets the first seed and {@code -Dseeds=N} the number of

@@ -1,7 +1,6 @@
 package io.cyxcloud.ingest.api;
 
 import io.netty.buffer.ByteBuf;
-
 import java.io.IOException;
 
 /** Receives the bytes of a read in order. Written by one thread. */

@@ -1,7 +1,6 @@
 package io.cyxcloud.ingest.api;
 
 import io.cyxcloud.events.value.NodeInfo;
-
 import java.util.List;
 
 /**

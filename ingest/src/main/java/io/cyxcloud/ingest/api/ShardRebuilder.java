@@ -3,7 +3,6 @@ package io.cyxcloud.ingest.api;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.NodeInfo;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

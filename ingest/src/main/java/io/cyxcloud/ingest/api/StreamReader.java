@@ -2,7 +2,6 @@ package io.cyxcloud.ingest.api;
 
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.ingest.keys.KeyChoice;
-
 import java.io.IOException;
 import java.util.List;
 

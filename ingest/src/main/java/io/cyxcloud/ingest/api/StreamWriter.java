@@ -5,7 +5,6 @@ import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.ingest.keys.KeyChoice;
-
 import java.io.IOException;
 
 /** Stores streams. Calls block and are meant for virtual threads. Thread-safe. */

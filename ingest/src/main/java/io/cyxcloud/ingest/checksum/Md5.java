@@ -1,11 +1,9 @@
 package io.cyxcloud.ingest.checksum;
 
 import io.cyxcloud.ingest.checksum.core.Md5State;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the MD5 of one message, batched with concurrent messages when there are any. Bytes

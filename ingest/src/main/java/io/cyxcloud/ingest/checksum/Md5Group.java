@@ -1,7 +1,6 @@
 package io.cyxcloud.ingest.checksum;
 
 import io.cyxcloud.ingest.checksum.core.Md5Lanes;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

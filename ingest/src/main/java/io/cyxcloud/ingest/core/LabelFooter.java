@@ -1,7 +1,6 @@
 package io.cyxcloud.ingest.core;
 
 import io.cyxcloud.events.value.Bytes;
-
 import java.nio.ByteBuffer;
 import java.util.Optional;
 

@@ -1,8 +1,7 @@
 package io.cyxcloud.ingest.core;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates chunk by chunk over a range of concatenated streams. Memory use does not depend on the

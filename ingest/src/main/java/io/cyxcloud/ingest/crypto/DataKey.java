@@ -2,7 +2,6 @@ package io.cyxcloud.ingest.crypto;
 
 import java.security.SecureRandom;
 import java.util.Arrays;
-
 import javax.crypto.SecretKey;
 
 /** A 256-bit AES key whose bytes are overwritten when it is closed. Not thread-safe. */

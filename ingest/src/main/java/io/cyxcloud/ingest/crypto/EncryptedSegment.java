@@ -2,10 +2,8 @@ package io.cyxcloud.ingest.crypto;
 
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.WrappedKey;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A single segment encrypted with its own data key. Its associated data identifies its purpose, so

@@ -1,7 +1,6 @@
 package io.cyxcloud.ingest.erasure;
 
 import io.cyxcloud.ingest.erasure.core.Coder;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

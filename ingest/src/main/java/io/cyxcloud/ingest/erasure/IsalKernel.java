@@ -1,7 +1,6 @@
 package io.cyxcloud.ingest.erasure;
 
 import io.cyxcloud.ingest.erasure.core.Kernel;
-
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

@@ -5,7 +5,6 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import io.cyxcloud.ingest.erasure.core.Coder;
 import io.cyxcloud.ingest.erasure.core.Coefficients;
-
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;

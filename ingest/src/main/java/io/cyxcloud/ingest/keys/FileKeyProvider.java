@@ -4,16 +4,14 @@ import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.ingest.crypto.DataKey;
 import io.cyxcloud.ingest.crypto.KeyProvider;
 import io.cyxcloud.ingest.error.IngestException;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Wraps data keys with the keys of a {@link KeyFile}. The file is polled during use, so changes

@@ -2,9 +2,6 @@ package io.cyxcloud.ingest.keys;
 
 import io.cyxcloud.ingest.crypto.DataKey;
 import io.cyxcloud.ingest.error.IngestException;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -14,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes the file that holds all key-encryption keys. Only its owner may read it. The

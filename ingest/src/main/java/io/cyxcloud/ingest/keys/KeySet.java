@@ -2,7 +2,6 @@ package io.cyxcloud.ingest.keys;
 
 import io.cyxcloud.ingest.crypto.DataKey;
 import io.cyxcloud.ingest.error.IngestException;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

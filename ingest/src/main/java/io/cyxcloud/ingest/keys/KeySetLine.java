@@ -2,7 +2,6 @@ package io.cyxcloud.ingest.keys;
 
 import io.cyxcloud.ingest.crypto.DataKey;
 import io.cyxcloud.ingest.crypto.SegmentCipher;
-
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -13,7 +12,6 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
-
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 

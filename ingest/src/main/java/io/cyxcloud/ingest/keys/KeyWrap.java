@@ -5,12 +5,10 @@ import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.ingest.crypto.DataKey;
 import io.cyxcloud.ingest.crypto.SegmentCipher;
 import io.cyxcloud.ingest.error.IngestException;
-
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
-
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;

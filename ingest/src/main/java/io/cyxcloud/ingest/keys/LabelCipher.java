@@ -7,7 +7,6 @@ import io.cyxcloud.events.object.StreamLabel;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.crypto.EncryptedSegment;
 import io.cyxcloud.ingest.crypto.KeyProvider;
-
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 

@@ -1,7 +1,6 @@
 package io.cyxcloud.ingest.keys;
 
 import io.cyxcloud.ingest.error.IngestException;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,6 @@ import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.ingest.crypto.EncryptedSegment;
 import io.cyxcloud.ingest.crypto.KeyProvider;
 import io.cyxcloud.ingest.error.IngestException;
-
 import java.nio.charset.StandardCharsets;
 
 /**

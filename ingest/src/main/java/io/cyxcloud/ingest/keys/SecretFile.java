@@ -2,7 +2,6 @@ package io.cyxcloud.ingest.keys;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.ingest.error.IngestException;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,10 +1,8 @@
 package io.cyxcloud.ingest.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.ingest.error.IngestException;
-
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -5,7 +5,6 @@ import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.core.ChunkPlan;
 import io.cyxcloud.ingest.error.IngestException;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

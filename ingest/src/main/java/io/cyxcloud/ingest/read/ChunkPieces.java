@@ -3,7 +3,6 @@ package io.cyxcloud.ingest.read;
 import io.cyxcloud.ingest.core.ShardRange;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCountUtil;
-
 import java.util.List;
 
 /**

@@ -7,7 +7,6 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
-
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletionException;

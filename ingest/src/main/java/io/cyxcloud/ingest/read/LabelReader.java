@@ -5,7 +5,6 @@ import io.cyxcloud.events.object.StreamLabel;
 import io.cyxcloud.ingest.core.ChunkGeometry;
 import io.cyxcloud.ingest.core.LabelFooter;
 import io.cyxcloud.ingest.keys.LabelCipher;
-
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;

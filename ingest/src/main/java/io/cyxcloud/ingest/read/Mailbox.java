@@ -1,11 +1,10 @@
 package io.cyxcloud.ingest.read;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A closeable queue. After it is closed, senders keep ownership of their messages. Its size is

@@ -12,7 +12,6 @@ import io.cyxcloud.ingest.keys.LabelCipher;
 import io.cyxcloud.ingest.shards.ShardFailureReporter;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.shards.Workspace;
-
 import java.io.IOException;
 import java.util.List;
 

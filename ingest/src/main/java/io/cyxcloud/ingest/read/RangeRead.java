@@ -12,15 +12,13 @@ import io.cyxcloud.ingest.core.SliceCursor;
 import io.cyxcloud.ingest.crypto.KeyProvider;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.shards.ByteBudget;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Performs one range read. A few chunks are prefetched while the calling thread decrypts the first

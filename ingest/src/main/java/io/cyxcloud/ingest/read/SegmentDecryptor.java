@@ -10,7 +10,6 @@ import io.cyxcloud.ingest.crypto.KeyProvider;
 import io.cyxcloud.ingest.crypto.SegmentCipher;
 import io.cyxcloud.ingest.shards.Workspace;
 import io.netty.buffer.ByteBuf;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

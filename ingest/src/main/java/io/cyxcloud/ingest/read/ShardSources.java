@@ -5,15 +5,13 @@ import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.ingest.api.ChunkDirectory;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ranks the nodes that may store each shard of a chunk. Nodes that acknowledged the shard come

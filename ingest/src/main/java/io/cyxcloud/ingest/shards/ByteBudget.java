@@ -1,13 +1,11 @@
 package io.cyxcloud.ingest.shards;
 
 import io.cyxcloud.ingest.error.IngestException;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.InterruptedIOException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the bytes that all streams together hold in memory, using a fair semaphore in units of 4

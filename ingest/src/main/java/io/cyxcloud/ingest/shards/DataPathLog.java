@@ -5,7 +5,6 @@ import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
-
 import java.util.concurrent.CompletableFuture;
 
 /**

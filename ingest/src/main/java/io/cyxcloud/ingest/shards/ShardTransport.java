@@ -6,7 +6,6 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
-
 import java.util.concurrent.CompletableFuture;
 
 /**

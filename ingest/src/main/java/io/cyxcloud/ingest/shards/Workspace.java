@@ -6,7 +6,6 @@ import io.cyxcloud.ingest.erasure.core.Coder;
 import io.cyxcloud.ingest.erasure.core.ErasureCode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

@@ -1,7 +1,6 @@
 package io.cyxcloud.ingest.write;
 
 import io.cyxcloud.events.value.NodeId;
-
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;

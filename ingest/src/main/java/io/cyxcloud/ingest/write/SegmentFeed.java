@@ -3,7 +3,6 @@ package io.cyxcloud.ingest.write;
 import io.cyxcloud.ingest.api.BodySource;
 import io.cyxcloud.ingest.api.StreamWriter;
 import io.cyxcloud.ingest.core.ChunkPlan;
-
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ProtocolException;

@@ -10,7 +10,6 @@ import io.cyxcloud.ingest.shards.Workspace;
 import io.cyxcloud.shardstore.hash.Blake3Batch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-
 import java.io.InterruptedIOException;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;

@@ -2,7 +2,6 @@ package io.cyxcloud.ingest.write;
 
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
-
 import java.util.concurrent.Semaphore;
 
 /**

@@ -2,9 +2,8 @@ package io.cyxcloud.ingest.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
-
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 
 class ReadSliceSizerTest {
     private static final int MIB = 1 << 20;

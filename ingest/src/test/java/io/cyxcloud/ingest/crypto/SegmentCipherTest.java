@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.testkit.Seeds;
-
-import org.junit.jupiter.api.Test;
-
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.Test;
 
 class SegmentCipherTest {
     private static final Bytes PREFIX = Bytes.ofHex("0102030405060708");

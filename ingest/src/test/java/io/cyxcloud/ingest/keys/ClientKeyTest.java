@@ -7,10 +7,8 @@ import io.cyxcloud.events.object.Encryption.CustomerKeyEncryption;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.ingest.crypto.DataKey;
 import io.cyxcloud.ingest.error.IngestException;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.Arrays;
+import org.junit.jupiter.api.Test;
 
 class ClientKeyTest {
     private static ClientKey key(int fill) {

@@ -2,7 +2,6 @@ package io.cyxcloud.perf.disk;
 
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
-
 import java.nio.file.Path;
 
 /** Stores shards in the storage node's engine, including hashing and indexing. */

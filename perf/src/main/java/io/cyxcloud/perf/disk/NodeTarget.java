@@ -14,7 +14,6 @@ import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.shardstore.server.ServerLimits;
 import io.cyxcloud.shardstore.server.ShardServer;
 import io.netty.buffer.ByteBuf;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

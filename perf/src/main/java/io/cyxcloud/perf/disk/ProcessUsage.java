@@ -1,7 +1,6 @@
 package io.cyxcloud.perf.disk;
 
 import io.cyxcloud.perf.measure.ProcStat;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

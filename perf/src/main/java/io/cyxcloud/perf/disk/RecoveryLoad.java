@@ -2,7 +2,6 @@ package io.cyxcloud.perf.disk;
 
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
-
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 

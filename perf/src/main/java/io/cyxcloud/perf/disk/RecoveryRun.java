@@ -2,7 +2,6 @@ package io.cyxcloud.perf.disk;
 
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
-
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;

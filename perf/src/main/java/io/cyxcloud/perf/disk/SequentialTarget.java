@@ -2,7 +2,6 @@ package io.cyxcloud.perf.disk;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

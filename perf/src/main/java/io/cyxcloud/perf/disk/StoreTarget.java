@@ -1,7 +1,6 @@
 package io.cyxcloud.perf.disk;
 
 import io.cyxcloud.shardstore.client.Transport;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;

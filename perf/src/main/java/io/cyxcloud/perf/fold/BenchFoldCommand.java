@@ -1,7 +1,6 @@
 package io.cyxcloud.perf.fold;
 
 import com.sun.management.OperatingSystemMXBean;
-
 import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.Topics;
@@ -12,16 +11,6 @@ import io.cyxcloud.placement.replay.ReplayedPartition;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
 import io.cyxcloud.server.process.DirectoryTree;
-
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.record.TimestampType;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
@@ -31,6 +20,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.record.TimestampType;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code cyxcloud bench fold}, which replays object commands through the processor on
@@ -73,7 +69,7 @@ public final class BenchFoldCommand implements Callable<Integer> {
             paramLabel = "BYTES",
             description =
                     "Size of the inline object in each command, or 0 for objects stored as"
-                        + " streams.")
+                            + " streams.")
     int inlineBytes;
 
     @Option(names = "--check", description = "Exit with 1 if the target is missed.")

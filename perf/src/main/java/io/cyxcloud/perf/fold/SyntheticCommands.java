@@ -16,7 +16,6 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

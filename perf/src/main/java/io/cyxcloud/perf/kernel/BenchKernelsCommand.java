@@ -1,19 +1,17 @@
 package io.cyxcloud.perf.kernel;
 
-import org.jspecify.annotations.Nullable;
-import org.openjdk.jmh.runner.RunnerException;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
-
 import java.io.Console;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.openjdk.jmh.runner.RunnerException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /**
  * Implements {@code cyxcloud bench kernels}, which measures each kernel on one core against its
@@ -26,7 +24,7 @@ import java.util.concurrent.Callable;
                 "Measure erasure coding, hashing and encryption on one core against baselines.",
         footer = {
             "Each kernel runs in its own warmed-up JVM (JMH). GB/s is based on CPU time and shown"
-                + " for the median and the best iteration.",
+                    + " for the median and the best iteration.",
             "With AVX2 only: CYXCLOUD_JAVA_OPTS=-XX:UseAVX=2 cyxcloud bench kernels"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields

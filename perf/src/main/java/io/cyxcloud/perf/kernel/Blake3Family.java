@@ -1,13 +1,11 @@
 package io.cyxcloud.perf.kernel;
 
 import io.cyxcloud.shardstore.hash.Blake3;
-
-import org.bouncycastle.crypto.digests.Blake3Digest;
-
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.bouncycastle.crypto.digests.Blake3Digest;
 
 /**
  * Compares BLAKE3 of off-heap shards, singly and a stripe at a time, with BouncyCastle's BLAKE3 of

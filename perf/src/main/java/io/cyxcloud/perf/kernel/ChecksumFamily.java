@@ -4,7 +4,6 @@ import io.cyxcloud.events.checksum.Crc;
 import io.cyxcloud.ingest.checksum.Md5;
 import io.cyxcloud.ingest.checksum.Md5Group;
 import io.cyxcloud.ingest.checksum.core.Crc64Nvme;
-
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

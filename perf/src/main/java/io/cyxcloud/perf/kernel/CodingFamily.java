@@ -3,7 +3,6 @@ package io.cyxcloud.perf.kernel;
 import io.cyxcloud.ingest.erasure.Coders;
 import io.cyxcloud.ingest.erasure.core.Coder;
 import io.cyxcloud.ingest.erasure.core.ReedSolomon;
-
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,10 @@
 package io.cyxcloud.perf.kernel;
 
 import io.cyxcloud.ingest.erasure.core.ReedSolomon;
-
-import org.jspecify.annotations.Nullable;
-
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The erasure coding operations that are measured. */
 enum CodingTask {

@@ -3,7 +3,6 @@ package io.cyxcloud.perf.kernel;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.ingest.crypto.DataKey;
 import io.cyxcloud.ingest.crypto.SegmentCipher;
-
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -1,9 +1,7 @@
 package io.cyxcloud.perf.kernel;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-
 import io.cyxcloud.events.json.Json;
-
 import java.util.ArrayList;
 import java.util.Formatter;
 import java.util.LinkedHashMap;

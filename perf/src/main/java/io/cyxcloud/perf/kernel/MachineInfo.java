@@ -1,14 +1,12 @@
 package io.cyxcloud.perf.kernel;
 
 import io.cyxcloud.ingest.erasure.Coders;
-
-import jdk.incubator.vector.VectorShape;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import jdk.incubator.vector.VectorShape;
 
 /**
  * Describes the machine that ran the benchmark.

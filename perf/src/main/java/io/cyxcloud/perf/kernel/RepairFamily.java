@@ -6,9 +6,6 @@ import io.cyxcloud.events.value.ReedSolomonFamily;
 import io.cyxcloud.ingest.erasure.Coders;
 import io.cyxcloud.ingest.erasure.core.ErasureCode;
 import io.cyxcloud.shardstore.hash.Blake3;
-
-import org.jspecify.annotations.Nullable;
-
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -16,6 +13,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the CPU cost of repairing one lost data shard with each code: verifying the source

@@ -1,8 +1,7 @@
 package io.cyxcloud.perf.kernel;
 
-import org.openjdk.jmh.annotations.CompilerControl;
-
 import java.lang.foreign.MemorySegment;
+import org.openjdk.jmh.annotations.CompilerControl;
 
 /**
  * The baseline for the coding kernels: bytewise matrix multiplication with a 256-entry table per

@@ -1,12 +1,11 @@
 package io.cyxcloud.perf.measure;
 
-import org.HdrHistogram.Histogram;
-
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
+import org.HdrHistogram.Histogram;
 
 /**
  * An open-loop load generator: it starts operations at a fixed rate, whether or not earlier ones

@@ -16,7 +16,6 @@ import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -1,7 +1,6 @@
 package io.cyxcloud.perf.metadata;
 
 import io.cyxcloud.perf.measure.Median;
-
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 

@@ -21,11 +21,6 @@ import io.cyxcloud.server.status.ClusterStatusReader;
 import io.cyxcloud.server.status.core.RedundancySummary;
 import io.cyxcloud.server.wiring.PlacedChunkDirectory;
 import io.cyxcloud.shardstore.client.ShardClient;
-
-import org.jspecify.annotations.Nullable;
-
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -38,6 +33,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
 /**
  * A complete cluster for benchmarks, with every role except the broker in this process. Not

@@ -12,7 +12,6 @@ import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.repair.RepairConfig;
 import io.cyxcloud.shardstore.client.ShardClient;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,11 +1,9 @@
 package io.cyxcloud.perf.s3;
 
 import io.cyxcloud.perf.measure.Latencies;
-
-import org.HdrHistogram.Histogram;
-
 import java.util.OptionalDouble;
 import java.util.SortedMap;
+import org.HdrHistogram.Histogram;
 
 /**
  * The results of an S3 benchmark run.

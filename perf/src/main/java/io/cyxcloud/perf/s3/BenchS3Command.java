@@ -3,19 +3,6 @@ package io.cyxcloud.perf.s3;
 import io.cyxcloud.perf.measure.ServerCpu;
 import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.server.config.ByteSize;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
-
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
-
 import java.io.Console;
 import java.io.IOException;
 import java.net.URI;
@@ -28,6 +15,15 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 /** Implements {@code cyxcloud bench s3}, which loads any S3 endpoint and prints a report. */
 @Command(

@@ -1,11 +1,9 @@
 package io.cyxcloud.perf.s3;
 
 import io.cyxcloud.perf.measure.Latencies;
-
-import org.HdrHistogram.Histogram;
-
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.HdrHistogram.Histogram;
 
 /**
  * One worker's latencies and error counts. Only that worker writes them; read them after it has

@@ -1,17 +1,14 @@
 package io.cyxcloud.perf.s3;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.server.config.ByteSize;
-
-import org.HdrHistogram.Histogram;
-
 import java.util.Formatter;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
+import org.HdrHistogram.Histogram;
 
 /** Formats a benchmark report as text or as one line of JSON. */
 final class ReportFormat {

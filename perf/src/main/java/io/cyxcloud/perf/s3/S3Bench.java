@@ -1,11 +1,7 @@
 package io.cyxcloud.perf.s3;
 
 import com.sun.management.OperatingSystemMXBean;
-
 import io.cyxcloud.perf.measure.ServerCpu;
-
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
-
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -16,6 +12,7 @@ import java.util.OptionalDouble;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 /**
  * One S3 benchmark run. It creates the bucket and the objects to read, runs the warm-up and the

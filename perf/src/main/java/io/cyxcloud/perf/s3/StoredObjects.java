@@ -1,7 +1,5 @@
 package io.cyxcloud.perf.s3;
 
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
-
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 /**
  * Stores and reads equal-sized objects in a dedicated bucket, as background data for other

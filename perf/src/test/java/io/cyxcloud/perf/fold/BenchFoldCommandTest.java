@@ -3,14 +3,11 @@ package io.cyxcloud.perf.fold;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.perf.BenchCommand;
-
-import org.junit.jupiter.api.Test;
-
-import picocli.CommandLine;
-
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 class BenchFoldCommandTest {
     @Test

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.ingest.erasure.core.Coder;
 import io.cyxcloud.ingest.erasure.core.ReedSolomon;
-
+import java.lang.foreign.MemorySegment;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-
-import java.lang.foreign.MemorySegment;
 
 /** Checks that the baseline produces the same bytes as the production kernels. */
 class CodingTaskTest {

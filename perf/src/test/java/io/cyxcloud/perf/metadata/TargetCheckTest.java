@@ -3,10 +3,8 @@ package io.cyxcloud.perf.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.perf.measure.OpenLoopLoad;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 class TargetCheckTest {
     private static MetadataRound round(double perSecond, double p99Ms, long failed) {

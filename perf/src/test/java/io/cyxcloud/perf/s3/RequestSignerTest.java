@@ -1,16 +1,13 @@
 package io.cyxcloud.perf.s3;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
-
-import org.junit.jupiter.api.Test;
-
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
 /**
  * The examples of "Authenticating Requests: Using the Authorization Header" in AWS's S3 reference.
@@ -28,9 +25,9 @@ class RequestSignerTest {
         assertThat(sign("GET", "/test.txt", "", EMPTY, Map.of("range", "bytes=0-9")))
                 .isEqualTo(
                         "AWS4-HMAC-SHA256"
-                            + " Credential=AKIAIOSFODNN7EXAMPLE/20130524/us-east-1/s3/aws4_request"
-                            + ",SignedHeaders=host;range;x-amz-content-sha256;x-amz-date"
-                            + ",Signature=f0e8bdb87c964420e857bd35b5d6ed310bd44f0170aba48dd91039c6036bdb41");
+                                + " Credential=AKIAIOSFODNN7EXAMPLE/20130524/us-east-1/s3/aws4_request"
+                                + ",SignedHeaders=host;range;x-amz-content-sha256;x-amz-date"
+                                + ",Signature=f0e8bdb87c964420e857bd35b5d6ed310bd44f0170aba48dd91039c6036bdb41");
     }
 
     @Test

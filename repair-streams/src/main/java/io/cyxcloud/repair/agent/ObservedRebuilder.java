@@ -5,11 +5,9 @@ import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.ingest.api.ShardRebuilder;
 import io.cyxcloud.repair.agent.RepairListener.Result;
 import io.cyxcloud.repair.agent.RepairListener.Task;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A rebuilder that reports each rebuilt or copied shard to a listener. */
 public record ObservedRebuilder(ShardRebuilder rebuilder, RepairListener listener)

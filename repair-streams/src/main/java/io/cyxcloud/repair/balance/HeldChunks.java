@@ -5,10 +5,8 @@ import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.placement.api.Metadata;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Lists the chunks that have shards on a node, and locates chunks. All calls block. */
 public interface HeldChunks {

@@ -4,10 +4,8 @@ import io.cyxcloud.events.query.HeldShard;
 import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Scans the chunks on a node cyclically, partition by partition, in bounded steps. Not thread-safe.

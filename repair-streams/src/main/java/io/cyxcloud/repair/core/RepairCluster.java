@@ -9,7 +9,6 @@ import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.selection.core.Placement;
 import io.cyxcloud.placement.selection.core.PlacementChoice.Chosen;
 import io.cyxcloud.placement.selection.core.PlacementChoice.TooFewNodes;
-
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;

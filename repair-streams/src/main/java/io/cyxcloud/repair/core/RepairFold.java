@@ -17,11 +17,9 @@ import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.state.RepairRow;
 import io.cyxcloud.events.value.NodeId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Folds chunk events and repair outcomes into a chunk's row. The row is null when nothing needs to

@@ -4,7 +4,6 @@ import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,6 @@ package io.cyxcloud.repair.core;
 
 import io.cyxcloud.events.state.RepairRow;
 import io.cyxcloud.events.value.RedundancyScheme;
-
 import java.util.BitSet;
 
 /** How soon a chunk must be repaired, based on its available shards. Most urgent first. */

@@ -1,5 +1,6 @@
 package io.cyxcloud.repair.streams;
 
+import java.util.Map;
 import org.apache.kafka.streams.state.RocksDBConfigSetter;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -8,8 +9,6 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.WriteBufferManager;
-
-import java.util.Map;
 
 /**
  * Gives the repair stores of all partitions one small, shared memory budget. The stores hold only

@@ -33,15 +33,13 @@ import io.cyxcloud.ingest.api.ShardRebuilder.Outcome.HashMismatch;
 import io.cyxcloud.ingest.api.ShardRebuilder.Outcome.Intact;
 import io.cyxcloud.ingest.api.ShardRebuilder.Outcome.Rebuilt;
 import io.cyxcloud.ingest.error.IngestException;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 
 class RepairExecutorTest {
     private static final ShardId SHARD =

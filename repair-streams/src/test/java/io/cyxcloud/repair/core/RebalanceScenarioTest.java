@@ -2,10 +2,9 @@ package io.cyxcloud.repair.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
-
-import java.util.stream.Stream;
 
 /** Runs the scenarios in {@code rebalance.txt}. */
 class RebalanceScenarioTest {

@@ -9,7 +9,6 @@ import io.cyxcloud.s3.request.BucketSettingHandler;
 import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 

@@ -10,7 +10,6 @@ import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.VersionParameter;
-
 import java.util.Map;
 
 /** Handles GetBucketAcl and GetObjectAcl. Returns the owner-only ACL if ACLs are disabled. */

@@ -19,10 +19,8 @@ import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.S3ErrorMapper;
 import io.cyxcloud.s3.request.VersionParameter;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** Handles PutBucketAcl and PutObjectAcl. */
 public final class PutAcl implements OperationHandler {

@@ -12,11 +12,9 @@ import io.cyxcloud.s3.policy.core.PolicyRequest;
 import io.cyxcloud.s3.policy.core.Requester;
 import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.RequestHead;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authorizes the sender of one request. The root key bypasses all policies. Thread-safe.

@@ -11,11 +11,9 @@ import io.cyxcloud.s3.protocol.core.CopySource;
 import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.tagging.core.Tagging;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.EnumSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Supplies the condition key values of an S3 request.

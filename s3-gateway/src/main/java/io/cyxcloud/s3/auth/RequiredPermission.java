@@ -1,10 +1,8 @@
 package io.cyxcloud.s3.auth;
 
 import io.cyxcloud.s3.policy.core.Action;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An action that the sender of a request must be allowed to perform.

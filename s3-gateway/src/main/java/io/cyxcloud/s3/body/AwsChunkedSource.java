@@ -2,7 +2,6 @@ package io.cyxcloud.s3.body;
 
 import io.cyxcloud.ingest.api.BodySource;
 import io.cyxcloud.s3.auth.core.AwsChunkedDecoder;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;

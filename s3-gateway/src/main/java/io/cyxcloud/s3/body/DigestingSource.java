@@ -5,7 +5,6 @@ import io.cyxcloud.ingest.checksum.Md5;
 import io.cyxcloud.ingest.checksum.Md5Group;
 import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
 import io.cyxcloud.s3.protocol.core.Hashes;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;

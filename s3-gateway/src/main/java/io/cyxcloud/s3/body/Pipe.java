@@ -3,9 +3,6 @@ package io.cyxcloud.s3.body;
 import io.cyxcloud.ingest.api.BodySink;
 import io.cyxcloud.ingest.api.BodySource;
 import io.netty.buffer.ByteBuf;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -13,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects a read to a write for server-side copies. One thread writes and another reads, and the

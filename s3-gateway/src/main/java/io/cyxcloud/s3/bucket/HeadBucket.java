@@ -3,7 +3,6 @@ package io.cyxcloud.s3.bucket;
 import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
-
 import java.util.Map;
 
 /** Handles HeadBucket. */

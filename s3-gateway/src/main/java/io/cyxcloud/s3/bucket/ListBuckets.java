@@ -13,7 +13,6 @@ import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Parameters;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;

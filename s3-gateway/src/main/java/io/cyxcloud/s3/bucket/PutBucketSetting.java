@@ -6,7 +6,6 @@ import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
-
 import java.io.IOException;
 
 /**

@@ -12,13 +12,11 @@ import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.Reply;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles CORS preflights and adds CORS headers to responses. Preflights are unauthenticated, so

@@ -5,7 +5,6 @@ import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.request.S3Call;
-
 import java.util.List;
 
 /**

@@ -13,13 +13,11 @@ import io.cyxcloud.s3.body.DigestingSource;
 import io.cyxcloud.s3.object.ObjectBodies;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.S3ErrorMapper;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes gateway-generated objects, such as access logs and inventory reports, to buckets. These

@@ -75,9 +75,6 @@ import io.cyxcloud.s3.tagging.core.Tagging;
 import io.cyxcloud.s3.versioning.BucketVersioningHandler;
 import io.cyxcloud.s3.website.WebsiteHandler;
 import io.cyxcloud.s3.website.core.WebsiteParser;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
@@ -87,6 +84,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates a request, resolves and authorizes its operation, and runs the handler.

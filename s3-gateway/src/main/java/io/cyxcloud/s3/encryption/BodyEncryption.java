@@ -16,11 +16,9 @@ import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.S3Call;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The encryption key for one object body, resolved from the request and the object's metadata.

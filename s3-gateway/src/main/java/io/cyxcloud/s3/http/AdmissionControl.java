@@ -1,9 +1,8 @@
 package io.cyxcloud.s3.http;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits a server's concurrent requests. A request that is waiting for its client does not count as

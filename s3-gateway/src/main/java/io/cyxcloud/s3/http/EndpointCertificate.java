@@ -4,7 +4,6 @@ import io.cyxcloud.s3.config.GatewayConfig;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.PemKeyCertOptions;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -16,7 +15,6 @@ import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
-
 import javax.net.ssl.X509KeyManager;
 
 /** A snapshot of a TLS endpoint's certificate chain and key files, verified to match. Immutable. */

@@ -5,7 +5,6 @@ import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
-
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,7 +28,7 @@ record AssumeRoleRequest(String arn, String id, String name, String session, Str
         if (!matcher.matches() || !SESSION.matcher(session).matches()) {
             throw IamError.VALIDATION_ERROR.failure(
                     "RoleArn must be the ARN that GetRole returns, and RoleSessionName must have 2"
-                        + " to 64 letters, digits or any of +=,.@_-");
+                            + " to 64 letters, digits or any of +=,.@_-");
         }
         String policy = form.first("Policy");
         String sessionPolicy = policy == null ? "" : IdentityPolicies.check(policy);

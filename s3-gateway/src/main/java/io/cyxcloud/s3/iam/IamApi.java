@@ -19,7 +19,6 @@ import io.cyxcloud.s3.request.AccountService;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.RequestContext;
 import io.cyxcloud.s3.request.S3ErrorMapper;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

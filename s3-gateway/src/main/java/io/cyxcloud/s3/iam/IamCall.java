@@ -11,7 +11,6 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import io.cyxcloud.s3.policy.core.ConditionValues;
-
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;

@@ -11,7 +11,6 @@ import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.placement.client.IdentityClient;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.s3.identity.SessionTokens;
-
 import java.util.List;
 import java.util.Optional;
 

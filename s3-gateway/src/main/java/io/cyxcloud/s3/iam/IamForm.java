@@ -2,12 +2,10 @@ package io.cyxcloud.s3.iam;
 
 import io.cyxcloud.s3.listing.core.ContinuationToken;
 import io.cyxcloud.s3.protocol.core.Query;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The form parameters of an IAM or STS request. */
 record IamForm(Query parameters) {

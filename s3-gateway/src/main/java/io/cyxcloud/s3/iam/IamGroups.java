@@ -9,7 +9,6 @@ import io.cyxcloud.events.identity.IdentityCommand.SetMembership;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
-
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

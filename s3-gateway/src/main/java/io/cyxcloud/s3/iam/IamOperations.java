@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.iam;
 
 import io.cyxcloud.s3.protocol.core.XmlWriter;
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -11,7 +11,6 @@ import io.cyxcloud.s3.policy.core.TrustPolicy;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.s3.protocol.core.UriCodec;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
-
 import java.util.Objects;
 
 /** Implements the IAM actions on roles and their trust policies. */

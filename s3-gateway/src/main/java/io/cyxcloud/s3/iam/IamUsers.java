@@ -11,7 +11,6 @@ import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
-
 import java.util.Comparator;
 import java.util.List;
 

@@ -4,7 +4,6 @@ import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
-
 import java.util.function.BiConsumer;
 
 /** Writes the XML elements that several IAM responses share. */

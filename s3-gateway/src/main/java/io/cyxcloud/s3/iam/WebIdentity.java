@@ -2,7 +2,6 @@ package io.cyxcloud.s3.iam;
 
 import io.cyxcloud.s3.policy.core.ConditionKey;
 import io.cyxcloud.s3.policy.core.ConditionValues;
-
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,7 +6,6 @@ import io.cyxcloud.s3.policy.core.ConditionValues;
 import io.cyxcloud.s3.policy.core.Requester;
 import io.cyxcloud.s3.policy.core.TrustPolicy;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
-
 import java.util.Set;
 
 /**

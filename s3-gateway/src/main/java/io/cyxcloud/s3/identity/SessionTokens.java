@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.identity;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.identity.EncryptedSecret;
@@ -9,7 +8,6 @@ import io.cyxcloud.events.json.Json;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.s3.protocol.core.S3Error;
-
 import java.util.Base64;
 
 /**

@@ -9,10 +9,8 @@ import io.cyxcloud.s3.auth.core.Session;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import io.cyxcloud.s3.protocol.core.Owner;
 import io.cyxcloud.s3.protocol.core.S3Error;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the root key and users' access keys. The root key always works. Until the users are

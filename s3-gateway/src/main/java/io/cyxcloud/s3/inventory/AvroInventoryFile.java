@@ -2,15 +2,13 @@ package io.cyxcloud.s3.inventory;
 
 import io.cyxcloud.s3.inventory.core.AvroRows;
 import io.cyxcloud.s3.inventory.core.InventoryEntry;
-
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Iterator;
 import org.apache.avro.file.CodecFactory;
 import org.apache.avro.file.DataFileWriter;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.generic.GenericRecord;
-
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.util.Iterator;
 
 /** Streams inventory entries as an Avro object container file. */
 final class AvroInventoryFile extends GeneratedFile {

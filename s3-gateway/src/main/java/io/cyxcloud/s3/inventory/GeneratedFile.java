@@ -2,7 +2,6 @@ package io.cyxcloud.s3.inventory;
 
 import io.cyxcloud.ingest.api.BodySource;
 import io.cyxcloud.s3.object.ObjectBodies;
-
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

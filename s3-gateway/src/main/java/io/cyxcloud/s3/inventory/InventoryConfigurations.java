@@ -16,7 +16,6 @@ import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.S3ErrorMapper;
-
 import java.io.IOException;
 import java.util.function.UnaryOperator;
 

@@ -10,15 +10,13 @@ import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.inventory.core.InventoryConfiguration;
 import io.cyxcloud.s3.inventory.core.InventoryEntry;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over the entries of an inventory report, holding one page in memory. Current objects are

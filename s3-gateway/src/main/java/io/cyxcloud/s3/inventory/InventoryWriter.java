@@ -13,7 +13,6 @@ import io.cyxcloud.s3.inventory.core.Inventory.DataFile;
 import io.cyxcloud.s3.inventory.core.InventoryEntry;
 import io.cyxcloud.s3.inventory.core.InventorySchedule.DueReport;
 import io.cyxcloud.s3.request.Backend;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -11,12 +11,10 @@ import io.cyxcloud.s3.protocol.core.XmlWriter;
 import io.cyxcloud.s3.request.AsOf;
 import io.cyxcloud.s3.request.Parameters;
 import io.cyxcloud.s3.request.S3Call;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The request parameters and XML output that the object listing operations share. */
 record ListingParameters(String prefix, String delimiter, int keysMax, boolean urlEncoded) {

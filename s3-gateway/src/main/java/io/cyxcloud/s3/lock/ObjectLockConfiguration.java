@@ -12,10 +12,8 @@ import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.S3ErrorMapper;
 import io.cyxcloud.s3.versioning.BucketVersioningHandler;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** Handles GetObjectLockConfiguration and PutObjectLockConfiguration. */
 public final class ObjectLockConfiguration implements OperationHandler {

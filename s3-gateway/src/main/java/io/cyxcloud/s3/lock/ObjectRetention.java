@@ -13,7 +13,6 @@ import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.S3ErrorMapper;
 import io.cyxcloud.s3.request.VersionParameter;
 import io.cyxcloud.s3.versioning.BucketVersioningHandler;
-
 import java.io.IOException;
 
 /** Handles GetObjectRetention and PutObjectRetention. */

@@ -8,14 +8,12 @@ import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.s3.delivery.SystemObjectWriter;
 import io.cyxcloud.s3.logging.core.BucketLog;
 import io.cyxcloud.s3.request.Backend;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Writes server access logs to their target buckets. */
 public final class AccessLogObjectWriter {

@@ -19,7 +19,6 @@ import io.cyxcloud.s3.request.Parameters;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.S3ErrorMapper;
-
 import java.util.Map;
 import java.util.TreeMap;
 

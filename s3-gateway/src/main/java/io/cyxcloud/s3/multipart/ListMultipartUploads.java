@@ -14,11 +14,9 @@ import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Parameters;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Handles ListMultipartUploads. */
 public final class ListMultipartUploads implements OperationHandler {

@@ -12,7 +12,6 @@ import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.S3ErrorMapper;
-
 import org.jspecify.annotations.Nullable;
 
 /** Helpers that the multipart upload operations share. */

@@ -22,7 +22,6 @@ import io.cyxcloud.s3.request.Parameters;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.VersionParameter;
-
 import java.io.IOException;
 import java.util.Set;
 

@@ -17,7 +17,6 @@ import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Parameters;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
-
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;

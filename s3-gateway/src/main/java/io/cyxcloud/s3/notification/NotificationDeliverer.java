@@ -3,9 +3,6 @@ package io.cyxcloud.s3.notification;
 import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.s3.notification.core.NotificationFormatter;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers batches of notifications to one target, in order per key and concurrently across keys.

@@ -3,7 +3,6 @@ package io.cyxcloud.s3.notification;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.s3.notification.TargetAddress.KafkaTopic;
 import io.cyxcloud.s3.notification.TargetAddress.Webhook;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

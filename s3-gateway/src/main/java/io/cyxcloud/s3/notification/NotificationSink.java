@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.notification;
 
 import io.cyxcloud.events.notification.ObjectNotification;
-
 import java.io.IOException;
 
 /** A destination for notification messages. Thread-safe. */

@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.notification;
 
 import io.cyxcloud.events.notification.ObjectNotification;
-
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -16,13 +16,11 @@ import io.cyxcloud.s3.protocol.core.XmlWriter;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.VersionParameter;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The source lookup and response format that CopyObject and UploadPartCopy share. */
 public final class CopySupport {

@@ -11,7 +11,6 @@ import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.S3ErrorMapper;
 import io.cyxcloud.s3.request.VersionParameter;
-
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -9,10 +9,8 @@ import io.cyxcloud.s3.auth.BucketAccessCache;
 import io.cyxcloud.s3.policy.core.BucketAcls;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.request.S3Call;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Determines the owner and ACL of objects and multipart uploads. */
 public final class ObjectAcls {

@@ -10,7 +10,6 @@ import io.cyxcloud.s3.body.Pipe;
 import io.cyxcloud.s3.body.RequestBody;
 import io.cyxcloud.s3.request.Backend;
 import io.netty.buffer.Unpooled;
-
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

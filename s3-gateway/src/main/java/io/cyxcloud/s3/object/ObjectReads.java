@@ -19,12 +19,10 @@ import io.cyxcloud.s3.request.AsOf;
 import io.cyxcloud.s3.request.Parameters;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.VersionParameter;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The logic that GetObject and HeadObject share: everything except sending the data. */
 public final class ObjectReads {

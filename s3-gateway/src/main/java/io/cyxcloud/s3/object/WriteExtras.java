@@ -6,10 +6,8 @@ import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.s3.lock.core.LockParser;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.tagging.core.Tagging;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tags, object lock settings and ACL that a write's headers set on the new version.

@@ -11,12 +11,10 @@ import io.cyxcloud.s3.request.BucketSettingHandler;
 import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Handles GetBucketPolicy, PutBucketPolicy, DeleteBucketPolicy and GetBucketPolicyStatus. */
 public final class BucketPolicyDocument implements OperationHandler {

@@ -3,7 +3,6 @@ package io.cyxcloud.s3.post;
 import io.cyxcloud.s3.body.RequestBody;
 import io.cyxcloud.s3.post.core.PostPolicy.SizeRange;
 import io.cyxcloud.s3.protocol.core.S3Error;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

@@ -3,7 +3,6 @@ package io.cyxcloud.s3.quota;
 import com.github.benmanes.caffeine.cache.AsyncCache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
-
 import io.cyxcloud.events.identity.IdentityLimits;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataQuery.FindStoredSize;
@@ -14,7 +13,6 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.client.QuotaDocument;
 import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.cache.BucketCache;
-
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

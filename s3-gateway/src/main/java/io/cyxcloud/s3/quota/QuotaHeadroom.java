@@ -3,7 +3,6 @@ package io.cyxcloud.s3.quota;
 import io.cyxcloud.events.query.StoredSize;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.s3.protocol.core.S3Error;
-
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,7 +3,6 @@ package io.cyxcloud.s3.request;
 import io.cyxcloud.s3.body.RequestBody;
 import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.RequestHead;
-
 import java.io.IOException;
 
 /** Handles forms posted to the service root, where S3 defines no operation. Thread-safe. */

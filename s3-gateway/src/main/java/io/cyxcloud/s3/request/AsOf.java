@@ -4,7 +4,6 @@ import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Error;
-
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 

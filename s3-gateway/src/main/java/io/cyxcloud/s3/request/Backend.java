@@ -13,7 +13,6 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.acl.core.Ownership;
 import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.protocol.core.Regions;
-
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;

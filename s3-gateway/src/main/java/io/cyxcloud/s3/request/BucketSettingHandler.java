@@ -4,12 +4,10 @@ import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.value.Bytes;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles GET, PUT and DELETE of a bucket configuration document.

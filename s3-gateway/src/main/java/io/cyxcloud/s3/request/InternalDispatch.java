@@ -5,7 +5,6 @@ import io.cyxcloud.s3.body.RequestBody;
 import io.cyxcloud.s3.protocol.core.Addressing.Resource;
 import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.RequestHead;
-
 import java.io.IOException;
 
 /** Dispatches an internal request that was derived from a client's request. */

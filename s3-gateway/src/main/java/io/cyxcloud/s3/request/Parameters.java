@@ -9,7 +9,6 @@ import io.cyxcloud.s3.protocol.core.Preconditions;
 import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
-
 import org.jspecify.annotations.Nullable;
 
 /** Parses the request parameters that several operations share. */

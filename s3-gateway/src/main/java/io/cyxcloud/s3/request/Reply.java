@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.request;
 
 import io.cyxcloud.ingest.api.BodySink;
-
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;

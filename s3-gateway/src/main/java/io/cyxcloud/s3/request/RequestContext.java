@@ -6,10 +6,8 @@ import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.auth.core.SigV4;
 import io.cyxcloud.s3.protocol.core.Addressing.Resource;
 import io.cyxcloud.s3.protocol.core.Operation;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects facts about a request for reporting when it ends, whether or not it succeeds. A value is

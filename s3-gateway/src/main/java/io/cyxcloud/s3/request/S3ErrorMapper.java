@@ -11,11 +11,9 @@ import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.api.OutOfHistoryException;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.EOFException;
 import java.net.ProtocolException;
+import org.jspecify.annotations.Nullable;
 
 /** Maps backend failures and command rejections to S3 errors. */
 public final class S3ErrorMapper {

@@ -12,12 +12,10 @@ import io.cyxcloud.s3.protocol.core.ObjectNames;
 import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses a request's version id, looks up that version, and builds the version response headers.
@@ -59,7 +57,7 @@ public final class VersionParameter {
             throw S3Error.NO_SUCH_KEY
                     .failure(
                             "The specified key does not exist as of that time. Its data was erased"
-                                + " at "
+                                    + " at "
                                     + erasedAt)
                     .with("Key", key)
                     .withHeaders(Map.of(ERASED_HEADER, erasedAt));

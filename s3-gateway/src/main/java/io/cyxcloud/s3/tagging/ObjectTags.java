@@ -12,7 +12,6 @@ import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.S3ErrorMapper;
 import io.cyxcloud.s3.request.VersionParameter;
 import io.cyxcloud.s3.tagging.core.Tagging;
-
 import java.io.IOException;
 import java.util.Map;
 

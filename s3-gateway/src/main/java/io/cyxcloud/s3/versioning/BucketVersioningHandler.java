@@ -12,7 +12,6 @@ import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.S3ErrorMapper;
-
 import java.io.IOException;
 
 /** Handles GetBucketVersioning and PutBucketVersioning. */

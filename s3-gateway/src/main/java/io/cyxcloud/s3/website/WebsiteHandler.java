@@ -23,14 +23,12 @@ import io.cyxcloud.s3.request.S3ErrorMapper;
 import io.cyxcloud.s3.website.core.Website;
 import io.cyxcloud.s3.website.core.Website.ResolvedRedirect;
 import io.cyxcloud.s3.website.core.WebsiteParser;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves buckets as static websites. Each page is read with an anonymous GetObject, and errors are

@@ -8,11 +8,9 @@ import io.cyxcloud.s3.policy.core.Requester;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.RequestHead;
-
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-
-import java.util.Map;
 
 /** Tests that request values which an action ignores cannot satisfy a condition. */
 class RequestConditionValuesTest {

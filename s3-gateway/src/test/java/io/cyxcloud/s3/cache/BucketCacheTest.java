@@ -2,10 +2,9 @@ package io.cyxcloud.s3.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
-
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
 
 class BucketCacheTest {
     private final AtomicLong nowNs = new AtomicLong();

@@ -2,9 +2,8 @@ package io.cyxcloud.s3.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
-
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 
 class AdmissionControlTest {
     private final AdmissionControl admission = new AdmissionControl(2);

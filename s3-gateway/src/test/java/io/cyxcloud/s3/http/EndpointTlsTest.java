@@ -8,16 +8,14 @@ import io.cyxcloud.testkit.PemPair;
 import io.cyxcloud.testkit.TestAuthority;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.ServerSSLOptions;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class EndpointTlsTest {
     @TempDir private Path directory;

@@ -9,14 +9,12 @@ import io.cyxcloud.s3.auth.core.AccessKeys;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.auth.core.Session;
 import io.cyxcloud.s3.protocol.core.S3Exception;
-
+import java.io.IOException;
+import java.nio.file.Path;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.io.IOException;
-import java.nio.file.Path;
 
 class SessionTokensTest {
     private static final Credential ROOT = Credential.root("ROOTKEY", "secret", "root-id", "root");

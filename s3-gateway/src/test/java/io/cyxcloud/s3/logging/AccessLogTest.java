@@ -3,15 +3,13 @@ package io.cyxcloud.s3.logging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.access.AccessRecord;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class AccessLogTest {

@@ -16,16 +16,14 @@ import io.cyxcloud.s3.cache.BucketCache;
 import io.cyxcloud.s3.protocol.core.Owner;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
-
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** Tests how an owner's usage is loaded and cached. The owner may store two objects. */
 class QuotaEnforcerTest {

@@ -7,13 +7,11 @@ import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.Operation;
 import io.cyxcloud.s3.protocol.core.RequestHead;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 
 class RequiredPermissionsTest {
     /** These are authorized per key, or after the form is read. */

@@ -2,7 +2,6 @@ package io.cyxcloud.billing.settlement;
 
 import io.cyxcloud.events.settlement.SignedPayment;
 import io.cyxcloud.events.settlement.Transfer;
-
 import java.util.List;
 
 /** The payment system through which node operators are paid. */

@@ -10,7 +10,6 @@ import io.cyxcloud.events.settlement.SettlementEvent.PayoutPlanned;
 import io.cyxcloud.events.settlement.SignedPayment;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.server.error.OperatorException;
-
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
@@ -75,7 +74,7 @@ public final class Settlement {
                             if (voidCount == VOIDED_PAYMENTS_MAX) {
                                 throw new OperatorException(
                                         "the payout is incomplete; run the command again to resume:"
-                                            + " "
+                                                + " "
                                                 + reason);
                             }
                         }

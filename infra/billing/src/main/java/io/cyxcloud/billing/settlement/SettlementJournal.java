@@ -1,7 +1,6 @@
 package io.cyxcloud.billing.settlement;
 
 import io.cyxcloud.events.settlement.SettlementEvent;
-
 import java.util.function.Consumer;
 
 /** A durable, totally ordered event journal shared by all settlement processes. */

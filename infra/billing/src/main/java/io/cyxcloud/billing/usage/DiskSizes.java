@@ -3,13 +3,11 @@ package io.cyxcloud.billing.usage;
 import io.cyxcloud.billing.usage.core.SizeStore;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
 import io.cyxcloud.server.process.DirectoryTree;
-
-import org.apache.kafka.common.utils.Bytes;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.kafka.common.utils.Bytes;
 
 /**
  * Stores sizes on disk, because there may be billions. The temporary directory is deleted on close.

@@ -11,14 +11,12 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.usage.Day;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes usage statements from the log. It reads from the beginning, because data stored today

@@ -16,7 +16,6 @@ import io.cyxcloud.events.usage.UsageEvent.DayClosed;
 import io.cyxcloud.events.usage.UsageEvent.UsageRecorded;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.server.error.OperatorException;
-
 import java.io.IOException;
 import java.time.YearMonth;
 import java.util.List;

@@ -9,12 +9,6 @@ import io.cyxcloud.events.settlement.Transfer;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.testkit.Seeds;
-
-import org.junit.jupiter.api.Test;
-
-import software.sava.core.accounts.Signer;
-import software.sava.core.encoding.Base58;
-
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -23,6 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import software.sava.core.accounts.Signer;
+import software.sava.core.encoding.Base58;
 
 /** Checks that every operator is paid exactly once, despite crashes and concurrent runs. */
 class SettlementTest {

@@ -2,12 +2,8 @@ package io.cyxcloud.billing.settlement;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.cyxcloud.billing.settlement.solana.SolanaRpc;
 import io.cyxcloud.events.json.Json;
-
-import software.sava.core.encoding.Base58;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -23,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import software.sava.core.encoding.Base58;
 
 /**
  * A fake Solana chain with the rules that payments depend on. It parses transactions from the

@@ -17,17 +17,6 @@ import io.cyxcloud.events.usage.UsageEvent.DayClosed;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.pki.RootCredentials;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.ArgGroup;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.DateTimeException;
@@ -39,6 +28,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Reports the monthly usage of tenants and nodes. */
 @Command(
@@ -172,7 +169,7 @@ public final class UsageCommand implements Callable<Integer> {
             footer = {
                 "Run it once a day, at 01:00 UTC or later. It reads the whole log.",
                 "Requests stay in the log for three days. They are not counted if their day is"
-                    + " closed later than that."
+                        + " closed later than that."
             })
     int close(@Mixin BrokerOptions broker) throws InterruptedException, IOException {
         UsageStatements statements =

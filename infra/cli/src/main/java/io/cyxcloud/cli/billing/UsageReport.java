@@ -5,7 +5,6 @@ import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.server.json.EventJson;
-
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;

@@ -17,11 +17,6 @@ import io.cyxcloud.server.process.Supervisor;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.tools.archive.LogImport;
 import io.cyxcloud.tools.reconcile.LogReconciliation;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +32,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A complete cluster on this machine. The broker runs in a child process. The other roles run in

@@ -4,7 +4,6 @@ import io.cyxcloud.placement.projection.LocalPostgres;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.process.ProcessProgress;
 import io.cyxcloud.server.process.StartupWatch;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -9,7 +9,6 @@ import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.engine.log.SpaceReserve;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -10,7 +10,6 @@ import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,12 +2,10 @@ package io.cyxcloud.cli.dev;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.Yaml;
 import io.cyxcloud.server.error.OperatorException;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

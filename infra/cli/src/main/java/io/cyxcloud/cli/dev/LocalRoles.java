@@ -5,15 +5,13 @@ import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.metrics.ProcessMonitor;
 import io.cyxcloud.server.process.StartupWatch;
 import io.cyxcloud.server.roles.RoleKind;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The roles that run in this process. They stop in reverse order of kind; roles of the same kind

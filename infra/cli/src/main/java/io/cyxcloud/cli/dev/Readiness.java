@@ -6,7 +6,6 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.process.StartupWatch;
-
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 

@@ -12,11 +12,6 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.server.broker.AdminFutures;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
-
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.KafkaException;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +19,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
 
 /**
  * Checks the brokers, the topics, that the log accepts writes, and that the brokers' clocks match
@@ -69,7 +67,7 @@ public final class BrokerChecks {
                             "no response from %s: %s"
                                     .formatted(kafka.bootstrapServers(), e.getMessage()),
                             "start a broker ('cyxcloud broker', 'cyxcloud dev'), or correct"
-                                + " kafka.bootstrapServers"));
+                                    + " kafka.bootstrapServers"));
         }
         return found;
     }
@@ -110,7 +108,7 @@ public final class BrokerChecks {
                     "log",
                     "cannot append records: " + e.getMessage(),
                     "check that enough brokers are up (min.insync.replicas) and have free disk"
-                        + " space");
+                            + " space");
         }
     }
 
@@ -141,6 +139,6 @@ public final class BrokerChecks {
                         "the brokers' clocks differ from this machine's by %,d ms"
                                 .formatted(skewMs),
                         "synchronize the clocks of all machines (chrony, systemd-timesyncd): leases"
-                            + " and history depend on them");
+                                + " and history depend on them");
     }
 }

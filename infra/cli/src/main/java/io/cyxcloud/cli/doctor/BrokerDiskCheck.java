@@ -4,7 +4,6 @@ import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.server.broker.BrokerDisk;
 import io.cyxcloud.server.broker.BrokerDisks;
 import io.cyxcloud.server.config.CyxConfig;
-
 import java.util.List;
 
 /** Checks the free space on the brokers' disks, as the brokers report it. Blocking. */

@@ -2,7 +2,6 @@ package io.cyxcloud.cli.doctor;
 
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.pki.PemFiles;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +44,7 @@ public final class CertificateChecks {
                                 "certificates",
                                 file + " cannot be read",
                                 "create it with 'cyxcloud pki issue', or correct tls.* or"
-                                    + " gateway.tls*"));
+                                        + " gateway.tls*"));
             }
         }
         return found.isEmpty()

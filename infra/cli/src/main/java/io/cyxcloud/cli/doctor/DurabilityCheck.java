@@ -2,13 +2,6 @@ package io.cyxcloud.cli.doctor;
 
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.server.broker.AdminFutures;
-
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
-import org.apache.kafka.common.Node;
-import org.apache.kafka.common.config.ConfigResource;
-
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +10,11 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Checks that the brokers sync each record before they acknowledge it, so that a power cut of all

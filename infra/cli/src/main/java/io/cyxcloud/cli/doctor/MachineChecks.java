@@ -1,9 +1,7 @@
 package io.cyxcloud.cli.doctor;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-
 import io.cyxcloud.server.config.CyxConfig;
-
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.FileStore;
@@ -67,7 +65,7 @@ public final class MachineChecks {
                         "open files",
                         finding,
                         "raise the limit to 65536: 'ulimit -Hn', LimitNOFILE= in a systemd unit, or"
-                            + " /etc/security/limits.conf");
+                                + " /etc/security/limits.conf");
     }
 
     private static List<Diagnosis> disks(List<Path> directories) {

@@ -1,7 +1,6 @@
 package io.cyxcloud.cli.doctor;
 
 import io.cyxcloud.cli.dev.DevPorts;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

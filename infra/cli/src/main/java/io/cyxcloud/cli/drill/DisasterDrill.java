@@ -25,7 +25,6 @@ import io.cyxcloud.tools.salvage.Salvage;
 import io.cyxcloud.tools.salvage.Salvage.Selection;
 import io.cyxcloud.tools.transfer.S3Bucket;
 import io.cyxcloud.tools.transfer.S3Endpoint;
-
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

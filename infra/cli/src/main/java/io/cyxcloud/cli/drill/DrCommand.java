@@ -7,20 +7,17 @@ import io.cyxcloud.server.json.EventJson;
 import io.cyxcloud.server.logcopy.Archive;
 import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.server.process.LogSetup;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
-
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Runs disaster recovery drills. */
 @Command(name = "dr", description = "Run a disaster recovery drill (loss of all brokers).")
@@ -119,10 +116,10 @@ public final class DrCommand {
                         String.format(
                                 Locale.ROOT,
                                 "%s: %d objects of %,d bytes, %,d records%nrecovery point  %.1f s"
-                                    + " before the disaster: %d of %d objects written since are"
-                                    + " lost%nrecovery time   %.1f s: %.1f s to import, %.1f s to"
-                                    + " start all roles%nsalvaged from node disks alone: %d of %d"
-                                    + " objects",
+                                        + " before the disaster: %d of %d objects written since are"
+                                        + " lost%nrecovery time   %.1f s: %.1f s to import, %.1f s to"
+                                        + " start all roles%nsalvaged from node disks alone: %d of %d"
+                                        + " objects",
                                 report.isFullyRecovered()
                                         ? "fully recovered"
                                         : "RECOVERY INCOMPLETE",

@@ -1,7 +1,6 @@
 package io.cyxcloud.cli.drill;
 
 import io.cyxcloud.tools.transfer.S3Bucket;
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,6 @@
 package io.cyxcloud.cli.drill;
 
 import io.cyxcloud.events.query.PartitionDigest;
-
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,13 +1,10 @@
 package io.cyxcloud.cli.help;
 
 import io.cyxcloud.server.json.EventJson;
-
+import java.util.concurrent.Callable;
 import org.apache.kafka.common.utils.AppInfoParser;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-
-import java.util.concurrent.Callable;
 
 /** Prints the versions of CyxCloud, Kafka and Java. */
 @Command(name = "version", description = "Print the versions of CyxCloud, Kafka and Java.")

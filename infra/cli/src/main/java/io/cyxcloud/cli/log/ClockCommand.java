@@ -13,16 +13,14 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.error.OperatorException;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
-
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /** Confirms a jump of the brokers' clock that log time has not followed. */
 @Command(name = "clock", description = "Confirm a jump of the brokers' clock.")
@@ -37,8 +35,8 @@ public final class ClockCommand {
             description = "Confirm that the brokers' clock is right, and set log time to it.",
             footer = {
                 "Use it when 'cyxcloud status' reports a clock jump that is real, for example after"
-                    + " the cluster was stopped for days. This machine's clock must agree with the"
-                    + " brokers'.",
+                        + " the cluster was stopped for days. This machine's clock must agree with the"
+                        + " brokers'.",
                 "After a forward jump, history, lifecycles and Object Lock retention expire as if"
                         + " that time had passed. This cannot be undone."
             })

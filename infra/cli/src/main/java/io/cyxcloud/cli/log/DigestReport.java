@@ -2,7 +2,6 @@ package io.cyxcloud.cli.log;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.query.AppliedPosition;
 import io.cyxcloud.events.query.MetadataTable;
@@ -10,7 +9,6 @@ import io.cyxcloud.events.query.PartitionDigest;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,18 +11,15 @@ import io.cyxcloud.server.logcopy.ManifestChain;
 import io.cyxcloud.server.logcopy.core.ExportManifest;
 import io.cyxcloud.tools.archive.ArchiveLocation;
 import io.cyxcloud.tools.archive.LogImport;
-
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.util.Optional;
 
 /**
  * Exports the event log to files and imports it again, for recovery from the loss of all brokers.
@@ -69,7 +66,7 @@ public final class LogCommand {
                             defaultValue = "10",
                             description =
                                     "Interval between export steps with --follow. This bounds the"
-                                        + " data lost in a disaster (default: ${DEFAULT-VALUE}).")
+                                            + " data lost in a disaster (default: ${DEFAULT-VALUE}).")
                     int everySeconds,
             @Option(names = "--json", description = "Print each step as JSON.") boolean json,
             @Mixin BrokerOptions broker)

@@ -3,7 +3,6 @@ package io.cyxcloud.cli.log;
 import io.cyxcloud.server.json.EventJson;
 import io.cyxcloud.server.logcopy.core.ExportManifest;
 import io.cyxcloud.tools.archive.LogImport;
-
 import java.time.Instant;
 import java.util.Locale;
 

@@ -9,22 +9,19 @@ import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.tools.reconcile.LogReconciliation;
 import io.cyxcloud.tools.reconcile.LostChanges;
-
-import org.apache.kafka.common.KafkaException;
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.Callable;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Recovers from a lost log tail. */
 @Command(
@@ -55,7 +52,7 @@ public final class ReconcileCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description =
                     "Append the lost changes to this file. Default: lost-changes-GENERATION.jsonl"
-                        + " in the current directory.")
+                            + " in the current directory.")
     private @Nullable Path report;
 
     @Option(names = "--force", description = "Rebuild even if no loss was detected.")
@@ -81,7 +78,7 @@ public final class ReconcileCommand implements Callable<Integer> {
             String lost =
                     report == null
                             ? "No lost change could be identified. Changes made just before the"
-                                  + " failure may be missing."
+                                    + " failure may be missing."
                             : "%,d lost changes are listed in %s. Repeat those that matter, above all changes to users, access keys and policies."
                                     .formatted(lostChanges, report);
             return String.join(
@@ -89,7 +86,7 @@ public final class ReconcileCommand implements Callable<Integer> {
                     "Metadata matches the log again, and shard deletion has resumed.",
                     lost,
                     "Next: run 'cyxcloud verify', direct 'cyxcloud log export' to a new location,"
-                        + " and run 'cyxcloud projection reset' if you use the projection.");
+                            + " and run 'cyxcloud projection reset' if you use the projection.");
         }
     }
 

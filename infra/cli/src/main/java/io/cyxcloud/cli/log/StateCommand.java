@@ -11,17 +11,15 @@ import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
-
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 
 /** Inspects the state stores of a running cluster. */
 @Command(name = "state", description = "Inspect the state stores of a running cluster.")
@@ -37,7 +35,7 @@ public final class StateCommand {
             description = "Print the digests of the state stores and their log positions.",
             footer =
                     "With --json, prints each partition with its positions. 'cyxcloud replay --to"
-                        + " FILE' replays the log up to those positions and compares the digests.")
+                            + " FILE' replays the log up to those positions and compares the digests.")
     int digest(
             @Mixin BrokerOptions broker,
             @Option(names = "--json", description = "Print each partition's digest as JSON.")

@@ -1,7 +1,6 @@
 package io.cyxcloud.cli.nodes;
 
 import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
-
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;

@@ -9,7 +9,6 @@ import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.placement.client.ClusterView;
-
 import java.time.Duration;
 import java.util.function.BiConsumer;
 

@@ -10,12 +10,10 @@ import io.cyxcloud.events.node.NodeEvent.AdminCommandDecided;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.error.OperatorException;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends admin commands to the membership log and waits for their responses. It never retries an

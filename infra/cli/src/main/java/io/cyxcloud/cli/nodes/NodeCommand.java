@@ -16,20 +16,17 @@ import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
 import io.cyxcloud.server.roles.RoleKind;
-
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-
-import java.io.PrintWriter;
-import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.Callable;
 
 /** Runs one storage node in this process. Its subcommands administer the nodes of a cluster. */
 @Command(
@@ -114,9 +111,9 @@ public final class NodeCommand implements Callable<Integer> {
                     "Copy a node's shards to other nodes so that it can be taken out of service.",
             footer = {
                 "A draining node serves reads but accepts no new shards. Once it is offline, it can"
-                    + " be powered off without affecting redundancy.",
+                        + " be powered off without affecting redundancy.",
                 "Ctrl-C stops the progress display, not the drain. To cancel the drain, run"
-                    + " 'cyxcloud node cancel-drain NODE'."
+                        + " 'cyxcloud node cancel-drain NODE'."
             })
     int drain(
             @Mixin NodeOptions options,
@@ -127,8 +124,8 @@ public final class NodeCommand implements Callable<Integer> {
                             split = ",",
                             description =
                                     "Storage class that is not in use and therefore need not fit on"
-                                        + " the remaining nodes. If data of this class does exist,"
-                                        + " the node never goes offline.")
+                                            + " the remaining nodes. If data of this class does exist,"
+                                            + " the node never goes offline.")
                     @Nullable List<String> unused,
             @Option(names = "--no-wait", description = "Return as soon as the drain has started.")
                     boolean noWait)
@@ -150,10 +147,10 @@ public final class NodeCommand implements Callable<Integer> {
             description = "Move a node's shards to a replacement node, then remove the old node.",
             footer = {
                 "If the old node has failed, its shards are rebuilt on the new node immediately."
-                    + " The new node must already be running, and must be in the same datacenter if"
-                    + " the storage class rules require it.",
+                        + " The new node must already be running, and must be in the same datacenter if"
+                        + " the storage class rules require it.",
                 "Ctrl-C stops the progress display only. To cancel the replacement, run 'cyxcloud"
-                    + " node cancel-drain OLD'."
+                        + " node cancel-drain OLD'."
             })
     int replace(
             @Mixin NodeOptions options,
@@ -246,7 +243,7 @@ public final class NodeCommand implements Callable<Integer> {
                     "Put a node into maintenance: its shards are not rebuilt while it is down.",
             footer =
                     "If the node is still down when the maintenance window ends, it is marked as"
-                        + " failed.")
+                            + " failed.")
     int maintenance(
             @Mixin NodeOptions options,
             @Parameters(paramLabel = "NODE", description = "Node id.") String name,
@@ -256,7 +253,7 @@ public final class NodeCommand implements Callable<Integer> {
                             defaultValue = "1h",
                             description =
                                     "Length of the maintenance window, such as 30m or 8h; at most"
-                                        + " 7d (default: ${DEFAULT-VALUE}).")
+                                            + " 7d (default: ${DEFAULT-VALUE}).")
                     String duration,
             @Option(names = "--end", description = "End maintenance now.") boolean end)
             throws InterruptedException {
@@ -283,7 +280,7 @@ public final class NodeCommand implements Callable<Integer> {
             footer = {
                 "The shards of a failed node are rebuilt, at the latest after repair.grace.",
                 "To replace a node, see 'cyxcloud node replace'. If a removed node starts again, it"
-                    + " joins as a new member."
+                        + " joins as a new member."
             })
     int remove(
             @Mixin NodeOptions options,

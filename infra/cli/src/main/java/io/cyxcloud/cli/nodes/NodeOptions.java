@@ -9,10 +9,8 @@ import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigValue;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
-
-import picocli.CommandLine.Mixin;
-
 import java.util.UUID;
+import picocli.CommandLine.Mixin;
 
 /**
  * Options and shared logic for node commands, which reach the cluster only through the event log.

@@ -4,13 +4,11 @@ import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeInfo;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Formats nodes as text. Pure. */
 final class NodeReport {
@@ -30,7 +28,7 @@ final class NodeReport {
         StringBuilder out = new StringBuilder();
         out.append(
                 "node                 state        location         endpoint                "
-                    + " capacity    admin state\n");
+                        + " capacity    admin state\n");
         for (NodeInfo node : nodes) {
             out.append(
                             String.format(

@@ -9,21 +9,18 @@ import io.cyxcloud.server.json.EventJson;
 import io.cyxcloud.shardstore.engine.OfflineDiskInspector;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
 import io.cyxcloud.shardstore.protocol.ShardException;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Inspects the data directory of a stopped storage node. */
 @Command(name = "store", description = "Inspect the data directory of a stopped storage node.")
@@ -95,7 +92,7 @@ public final class StoreCommand {
                             paramLabel = "SHARD",
                             description =
                                     "Shard id in the form STREAM/CHUNK/INDEX, as printed in"
-                                        + " events.")
+                                            + " events.")
                     String name,
             @Option(
                             names = "--to",

@@ -20,17 +20,15 @@ import io.cyxcloud.placement.restore.PointInTimeRestore;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
-
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.UUID;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-
-import java.io.PrintWriter;
-import java.util.List;
-import java.util.UUID;
 
 /** Operator commands for buckets: quotas and point-in-time restore. */
 @Command(name = "bucket", description = "Manage buckets: quotas and point-in-time restore.")
@@ -44,10 +42,10 @@ public final class BucketsCommand {
                     "Restore a bucket's objects to a point in time within the history window.",
             footer = {
                 "Deleted or overwritten objects are written again as new versions with the same"
-                    + " data, metadata and tags. Objects added since then are deleted. Keys written"
-                    + " during the restore are left unchanged. The command is safe to repeat.",
+                        + " data, metadata and tags. Objects added since then are deleted. Keys written"
+                        + " during the restore are left unchanged. The command is safe to repeat.",
                 "Exit code: 0 if everything was restored (or would be, with --dry-run); 1 if the"
-                    + " restore failed or is incomplete."
+                        + " restore failed or is incomplete."
             })
     int rewind(
             @Mixin BrokerOptions broker,

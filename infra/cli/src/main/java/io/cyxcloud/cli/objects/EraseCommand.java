@@ -14,9 +14,10 @@ import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
-
+import java.io.PrintWriter;
+import java.util.UUID;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,19 +25,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-import java.io.PrintWriter;
-import java.util.UUID;
-import java.util.concurrent.Callable;
-
 /** Permanently erases an object, including its history. */
 @Command(
         name = "erase",
         description = "Permanently erase an object, including its history.",
         footer = {
             "Without --version-id, erases everything ever written under the key: all versions, and"
-                + " overwritten or deleted data that is still in the history. The data keys are"
-                + " dropped immediately and the shards are deleted within minutes. 'object history'"
-                + " shows who erased the object and when.",
+                    + " overwritten or deleted data that is still in the history. The data keys are"
+                    + " dropped immediately and the shards are deleted within minutes. 'object history'"
+                    + " shows who erased the object and when.",
             "Fails if a version has a legal hold or compliance-mode retention.",
             "Examples:",
             "  cyxcloud object erase people 4711/passport.pdf",
@@ -58,7 +55,7 @@ public final class EraseCommand implements Callable<Integer> {
             paramLabel = "ID",
             description =
                     "Erase only this version (existing or deleted), as listed by 'object history'."
-                        + " Default: all versions.")
+                            + " Default: all versions.")
     private @Nullable String version;
 
     @Option(

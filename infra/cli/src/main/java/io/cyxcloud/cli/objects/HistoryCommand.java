@@ -12,17 +12,15 @@ import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.status.NodeSpaceReader;
 import io.cyxcloud.server.status.core.NodeSpace;
-
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-
-import java.io.PrintWriter;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Locale;
 
 /** Manages the cluster's history window. */
 @Command(
@@ -45,9 +43,9 @@ public final class HistoryCommand {
             description = "Discard history now, and free the space of deleted objects.",
             footer = {
                 "Objects that were deleted or overwritten more than --keep ago can no longer be"
-                    + " read as of an earlier time, or restored. This cannot be undone. Current"
-                    + " objects, the versions in versioned buckets, locked versions and uploads in"
-                    + " progress are not affected.",
+                        + " read as of an earlier time, or restored. This cannot be undone. Current"
+                        + " objects, the versions in versioned buckets, locked versions and uploads in"
+                        + " progress are not affected.",
                 "History then accumulates again, up to placement.horizon. Ctrl-C stops the progress"
                         + " display, not the trim.",
                 "Examples:",

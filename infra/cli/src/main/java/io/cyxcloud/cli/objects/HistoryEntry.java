@@ -2,7 +2,6 @@ package io.cyxcloud.cli.objects;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectEvent;
@@ -27,7 +26,6 @@ import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.server.json.EventJson;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

@@ -2,7 +2,6 @@ package io.cyxcloud.cli.objects;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.object.ObjectBody.Inline;
@@ -10,7 +9,6 @@ import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.server.json.EventJson;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

@@ -23,16 +23,6 @@ import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
-
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,6 +31,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Shows the metadata and history of a single object. */
 @Command(
@@ -70,8 +67,8 @@ public final class ObjectsCommand {
             description = "Show an object and the nodes that store its shards.",
             footer = {
                 "Prints one line per chunk, with the number of available shards and INDEX:NODE for"
-                    + " each shard. NODE? means that the node has not acknowledged the shard."
-                    + " INDEX:- means that no node stores it.",
+                        + " each shard. NODE? means that the node has not acknowledged the shard."
+                        + " INDEX:- means that no node stores it.",
                 "Example:",
                 "  cyxcloud object show photos 2026/cat.jpg"
             })
@@ -104,11 +101,11 @@ public final class ObjectsCommand {
             description = "Show an object's events from the log, oldest first.",
             footer = {
                 "If the bucket was deleted and re-created, only events of the current bucket are"
-                    + " shown.",
+                        + " shown.",
                 "Examples:",
                 "  cyxcloud object history photos 2026/cat.jpg",
                 "  cyxcloud object history photos 2026/cat.jpg --shards --since"
-                    + " 2026-12-01T00:00:00Z"
+                        + " 2026-12-01T00:00:00Z"
             })
     int history(
             @Mixin BrokerOptions broker,
@@ -118,7 +115,7 @@ public final class ObjectsCommand {
                             names = "--shards",
                             description =
                                     "Include shard events: placed, stored, missing, rebuilt,"
-                                        + " deleted.")
+                                            + " deleted.")
                     boolean shards,
             @Option(
                             names = "--since",
@@ -126,7 +123,7 @@ public final class ObjectsCommand {
                             defaultValue = "0",
                             description =
                                     "Show only events from this time on (ISO-8601 or Unix"
-                                        + " milliseconds).")
+                                            + " milliseconds).")
                     String since,
             @Option(
                             names = "--json",

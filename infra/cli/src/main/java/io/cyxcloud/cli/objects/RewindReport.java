@@ -2,12 +2,10 @@ package io.cyxcloud.cli.objects;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.cyxcloud.placement.restore.PointInTimeRestore;
 import io.cyxcloud.placement.restore.PointInTimeRestore.Outcome;
 import io.cyxcloud.placement.restore.PointInTimeRestore.Step;
 import io.cyxcloud.placement.restore.core.KeyChange;
-
 import java.io.PrintWriter;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -95,7 +93,7 @@ final class RewindReport implements PointInTimeRestore.Progress {
             out.printf(
                     Locale.ROOT,
                     "%,d keys scanned: %,d changes planned, %,d made, %,d overtaken by writes, %,d"
-                        + " impossible%n",
+                            + " impossible%n",
                     lookedAt,
                     count(Outcome.PLANNED),
                     count(Outcome.MADE),

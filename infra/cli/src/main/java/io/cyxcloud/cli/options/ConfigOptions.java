@@ -1,14 +1,11 @@
 package io.cyxcloud.cli.options;
 
 import io.cyxcloud.server.config.ConfigLoader;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Option;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
 /** The options that select a command's configuration sources. */
 public final class ConfigOptions {

@@ -5,22 +5,18 @@ import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.roles.EmbeddedGateway;
 import io.cyxcloud.tools.transfer.S3Endpoint;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
-
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 
 /** Options that select the S3 endpoint and the credentials for a command. */
 public final class EndpointOptions {

@@ -3,9 +3,7 @@ package io.cyxcloud.cli.options;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.server.config.ByteSize;
 import io.cyxcloud.server.error.OperatorException;
-
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Option;
 
 /** Options that change a quota. Limits that are not specified keep their values. */

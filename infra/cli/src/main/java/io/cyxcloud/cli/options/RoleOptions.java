@@ -5,14 +5,11 @@ import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.process.ChildProcess;
 import io.cyxcloud.server.process.LogSetup;
 import io.cyxcloud.server.process.ShutdownSignal;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Options and lifecycle shared by all commands that run a single role. */
 public final class RoleOptions {

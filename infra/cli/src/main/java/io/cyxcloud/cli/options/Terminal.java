@@ -7,12 +7,10 @@ import io.cyxcloud.tools.transfer.TransferProgress;
 import io.cyxcloud.tools.transfer.TransferProgress.Outcome;
 import io.cyxcloud.tools.transfer.Transfers;
 import io.cyxcloud.tools.transfer.core.MirrorPlan;
-
-import picocli.CommandLine.Model.CommandSpec;
-
 import java.io.Console;
 import java.io.PrintWriter;
 import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** Terminal interaction for commands: confirmation prompts, progress and results. */
 public final class Terminal {
@@ -29,7 +27,7 @@ public final class Terminal {
                         .orElseThrow(() ->
                                 new OperatorException(
                                         "cannot prompt for confirmation without a terminal; use"
-                                            + " --yes"));
+                                                + " --yes"));
         String response = console.readLine("%s? [y/N] ", prompt);
         return response != null && response.strip().equalsIgnoreCase("y");
     }

@@ -1,7 +1,6 @@
 package io.cyxcloud.cli.options;
 
 import io.cyxcloud.server.error.OperatorException;
-
 import java.time.DateTimeException;
 import java.time.Instant;
 

@@ -12,16 +12,6 @@ import io.cyxcloud.tools.salvage.Salvage;
 import io.cyxcloud.tools.salvage.Salvage.Selection;
 import io.cyxcloud.tools.salvage.SalvageReport;
 import io.cyxcloud.tools.transfer.TransferLocation;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -30,6 +20,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Recovers objects from node disks when the event log and all of its exports are lost. */
 @Command(
@@ -37,12 +34,12 @@ import java.util.concurrent.Callable;
         description = "Recover objects from node disks after the log is lost.",
         footer = {
             "Use it when there is no export of the log, or to recover objects written after the"
-                + " last export.",
+                    + " last export.",
             "The nodes must be stopped, and all their data directories must be accessible on this"
-                + " machine. Objects are recovered with their metadata and tags. The result may"
-                + " include deleted objects and incomplete uploads. Objects up to"
-                + " ingest.inlineSizeMax are stored only in the log and are recovered from the"
-                + " newest log copy on a node (node.logCopyMax).",
+                    + " machine. Objects are recovered with their metadata and tags. The result may"
+                    + " include deleted objects and incomplete uploads. Objects up to"
+                    + " ingest.inlineSizeMax are stored only in the log and are recovered from the"
+                    + " newest log copy on a node (node.logCopyMax).",
             "Examples:",
             "  cyxcloud salvage data/nodes --to restored",
             "  cyxcloud salvage /mnt/node-* --key-file master.key --to s3:// --endpoint URL",

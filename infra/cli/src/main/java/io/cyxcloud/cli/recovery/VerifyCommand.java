@@ -9,17 +9,14 @@ import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.tools.audit.Audit;
-
+import java.io.IOException;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-
-import java.io.IOException;
-import java.util.concurrent.Callable;
 
 /** Audits metadata against the contents of the disks. */
 @Command(
@@ -27,11 +24,11 @@ import java.util.concurrent.Callable;
         description = "Audit metadata against the shards on disk.",
         footer = {
             "Without --bucket, also compares each node's full inventory with metadata. Each"
-                + " difference is checked again after a few seconds and reported only if it"
-                + " persists. The command changes nothing, but nodes report the corrupt shards that"
-                + " --deep finds, which triggers repair.",
+                    + " difference is checked again after a few seconds and reported only if it"
+                    + " persists. The command changes nothing, but nodes report the corrupt shards that"
+                    + " --deep finds, which triggers repair.",
             "Exit code: 0 if there are no differences, 1 if the audit failed, 3 if there are"
-                + " differences."
+                    + " differences."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class VerifyCommand implements Callable<Integer> {

@@ -2,13 +2,11 @@ package io.cyxcloud.cli.recovery;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.tools.audit.Audit;
 import io.cyxcloud.tools.audit.core.Finding;
 import io.cyxcloud.tools.audit.core.StreamUse;
-
 import java.io.PrintWriter;
 import java.util.Locale;
 

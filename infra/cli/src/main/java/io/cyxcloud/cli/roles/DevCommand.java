@@ -6,15 +6,12 @@ import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.process.LogSetup;
 import io.cyxcloud.server.process.ShutdownSignal;
-
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-
-import java.nio.file.Path;
-import java.util.concurrent.Callable;
 
 /** Runs a complete cluster on this machine until Ctrl-C. */
 @Command(name = "dev", description = "Run a complete cluster on this machine.")

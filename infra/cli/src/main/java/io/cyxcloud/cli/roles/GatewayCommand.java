@@ -2,11 +2,9 @@ package io.cyxcloud.cli.roles;
 
 import io.cyxcloud.cli.options.RoleOptions;
 import io.cyxcloud.server.roles.RoleKind;
-
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-
-import java.util.concurrent.Callable;
 
 /** Runs the S3 gateway in this process. */
 @Command(name = "gateway", description = "Run the S3 gateway.")

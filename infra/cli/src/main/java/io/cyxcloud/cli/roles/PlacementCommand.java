@@ -2,11 +2,9 @@ package io.cyxcloud.cli.roles;
 
 import io.cyxcloud.cli.options.RoleOptions;
 import io.cyxcloud.server.roles.RoleKind;
-
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-
-import java.util.concurrent.Callable;
 
 /** Runs a metadata instance (the log folds and their query server) in this process. */
 @Command(name = "placement", description = "Run a metadata instance (log folds and query server).")

@@ -12,17 +12,15 @@ import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
 import io.cyxcloud.server.roles.ProjectionRole;
 import io.cyxcloud.server.roles.RoleKind;
-
+import java.io.PrintWriter;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-
-import java.io.PrintWriter;
-import java.util.Locale;
-import java.util.concurrent.Callable;
-import java.util.function.Supplier;
 
 /** Projects the event log into PostgreSQL tables. Its subcommands administer the tables. */
 @Command(

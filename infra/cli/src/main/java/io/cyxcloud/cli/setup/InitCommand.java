@@ -10,15 +10,6 @@ import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -26,6 +17,13 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * {@code cyxcloud init}: generates the files that a cluster's processes need before they first
@@ -60,8 +58,8 @@ public final class InitCommand implements Callable<Integer> {
             converter = IdentityConverter.class,
             description =
                     "Processes to issue certificates for. ROLE is node, gateway, placement, repair"
-                        + " or operator (the console and CLI commands that query metadata). NAME is"
-                        + " the host name; for a node it is also the node.id.")
+                            + " or operator (the console and CLI commands that query metadata). NAME is"
+                            + " the host name; for a node it is also the node.id.")
     List<PeerIdentity> identities;
 
     /** Parses an identity such as {@code node:dc1-n1}. */

@@ -10,14 +10,6 @@ import io.cyxcloud.ingest.keys.TransitLock;
 import io.cyxcloud.server.config.ConfigValue;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -28,6 +20,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Manages the master key file, whose keys wrap the data keys. */
 @Command(name = "keys", description = "Create, rotate, lock, split and recover the master keys.")
@@ -103,7 +100,7 @@ public final class KeysCommand {
             name = "rotate",
             description =
                     "Create a new version of a key. New objects use it; existing objects are"
-                        + " unchanged and remain readable.")
+                            + " unchanged and remain readable.")
     int rotate(
             @Mixin KeyOption key,
             @Option(
@@ -112,7 +109,7 @@ public final class KeysCommand {
                             defaultValue = "0s",
                             description =
                                     "Delay before the new version is used, such as 1h. Distribute"
-                                        + " the file to every gateway within this time.")
+                                            + " the file to every gateway within this time.")
                     String after,
             @Parameters(
                             paramLabel = "NAME",
@@ -120,7 +117,7 @@ public final class KeysCommand {
                             defaultValue = KeySet.MASTER,
                             description =
                                     "Key name (default: ${DEFAULT-VALUE}, the cluster's default"
-                                        + " key).")
+                                            + " key).")
                     String name)
             throws IOException {
         Instant from = Instant.now().plus(delay(after));
@@ -142,7 +139,7 @@ public final class KeysCommand {
             name = "disable",
             description =
                     "Disable a key. Objects that it protects cannot be read or written until it is"
-                        + " enabled again.")
+                            + " enabled again.")
     int disable(@Mixin KeyOption key, @Parameters(paramLabel = "NAME") String name)
             throws IOException {
         key.change(keys -> keys.enable(name, false));
@@ -162,7 +159,7 @@ public final class KeysCommand {
             name = "lock",
             description =
                     "Lock the key file with a passphrase (Argon2id), or change its passphrase. The"
-                        + " keys do not change.")
+                            + " keys do not change.")
     int lock(
             @Mixin KeyOption key,
             @Option(
@@ -189,10 +186,10 @@ public final class KeysCommand {
             name = "transit",
             description =
                     "Generate a passphrase that is protected by HashiCorp Vault's transit engine"
-                        + " and never displayed.",
+                            + " and never displayed.",
             footer = {
                 "Next, lock the key file with it. Gateways contact Vault at startup and whenever"
-                    + " the key file changes.",
+                        + " the key file changes.",
                 "Example:",
                 "  cyxcloud keys transit --engine https://vault:8200/v1/transit --name cyxcloud"
                         + " --token /run/vault/token --to passphrase",
@@ -217,7 +214,7 @@ public final class KeysCommand {
                             paramLabel = "FILE",
                             description =
                                     "File that contains a Vault token. Gateways read their token"
-                                        + " from the same path.")
+                                            + " from the same path.")
                     Path token,
             @Option(
                             names = "--to",
@@ -261,7 +258,7 @@ public final class KeysCommand {
             name = "escrow",
             description =
                     "Split all keys into shares for separate custodians. Any --threshold shares"
-                        + " recover the keys; fewer reveal nothing.")
+                            + " recover the keys; fewer reveal nothing.")
     int escrow(
             @Mixin KeyOption key,
             @Option(
@@ -317,7 +314,7 @@ public final class KeysCommand {
                             paramLabel = "FILE",
                             description =
                                     "File that contains a passphrase with which to lock the new key"
-                                        + " file.")
+                                            + " file.")
                     @Nullable Path passphrase,
             @Parameters(paramLabel = "SHARE", arity = "1..*", description = "Share files.")
                     List<Path> shares)

@@ -7,15 +7,6 @@ import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.pki.IssuedCertificate;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -26,6 +17,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Manages the cluster's certificate authority and certificates. */
 @Command(name = "pki", description = "Create a CA; issue, renew and revoke certificates.")
@@ -98,7 +95,7 @@ public final class PkiCommand {
             name = "renew",
             description =
                     "Reissue certificates with new keys into the same files. Running processes"
-                        + " reload them automatically.")
+                            + " reload them automatically.")
     int renew(
             @Mixin AuthorityOptions authority,
             @Option(
@@ -114,7 +111,7 @@ public final class PkiCommand {
                             defaultValue = "30",
                             description =
                                     "Without --name, renew all certificates that expire within this"
-                                        + " many days (default: ${DEFAULT-VALUE}).")
+                                            + " many days (default: ${DEFAULT-VALUE}).")
                     int withinDays)
             throws IOException {
         CertificateAuthority opened = authority.open();
@@ -150,8 +147,8 @@ public final class PkiCommand {
             name = "revoke",
             description =
                     "Revoke all certificates of a process. Every machine that has the new ca.crl"
-                        + " next to ca.crt rejects new connections from the process and closes"
-                        + " existing ones.")
+                            + " next to ca.crt rejects new connections from the process and closes"
+                            + " existing ones.")
     int revoke(@Mixin AuthorityOptions authority, @Mixin IdentityOptions holder)
             throws IOException {
         int count = authority.open().revoke(holder.identity());

@@ -10,20 +10,17 @@ import io.cyxcloud.simulator.Simulation;
 import io.cyxcloud.simulator.SimulationOutcome;
 import io.cyxcloud.simulator.SimulationPlan;
 import io.cyxcloud.simulator.SimulationReport;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Runs the production placement and repair logic on a simulated cluster. */
 @Command(
@@ -31,11 +28,11 @@ import java.util.concurrent.Callable;
         description = {
             "Run the production logic on a simulated cluster.",
             "Injects faults continuously, checks invariants at every step, and estimates durability"
-                + " from the measurements."
+                    + " from the measurements."
         },
         footer =
                 "Exit code: 0 if all checks pass, 1 otherwise. The output is deterministic for the"
-                    + " same options.")
+                        + " same options.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class SimulateCommand implements Callable<Integer> {
     private static final double YEAR_MS = 365.25 * 24 * 3_600_000;
@@ -116,7 +113,7 @@ public final class SimulateCommand implements Callable<Integer> {
             paramLabel = "RATE",
             description =
                     "Outages of a few minutes per node per year. Racks use 1/10 of this rate and"
-                        + " datacenters 1/20. Default: ${DEFAULT-VALUE}.")
+                            + " datacenters 1/20. Default: ${DEFAULT-VALUE}.")
     private double outages;
 
     @Option(
@@ -147,7 +144,7 @@ public final class SimulateCommand implements Callable<Integer> {
             paramLabel = "N",
             description =
                     "Number of repair processes, each with its own budget. Default:"
-                        + " ${DEFAULT-VALUE}.")
+                            + " ${DEFAULT-VALUE}.")
     private int repairers;
 
     @Option(

@@ -9,14 +9,12 @@ import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.RegionSection;
 import io.cyxcloud.server.json.EventJson;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Shows the failures that each storage class tolerates with the current cluster map. */
 @Command(name = "classes", description = "Show the fault tolerance of each storage class.")

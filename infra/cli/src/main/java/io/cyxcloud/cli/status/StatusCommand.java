@@ -7,16 +7,14 @@ import io.cyxcloud.server.status.ClusterStatusReader;
 import io.cyxcloud.server.status.StatusJson;
 import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.HealthVerdict;
-
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-
-import java.io.PrintWriter;
-import java.time.Duration;
-import java.util.concurrent.Callable;
 
 /** Prints a one-screen summary of cluster health. */
 @Command(
@@ -24,8 +22,8 @@ import java.util.concurrent.Callable;
         description = "Show a summary of cluster health.",
         footer = {
             "Exit code: 0 if all data is fully redundant; 1 if all data is readable but some is"
-                + " degraded; 2 if some data is unreadable, writes are impossible, or the cluster"
-                + " is unreachable.",
+                    + " degraded; 2 if some data is unreadable, writes are impossible, or the cluster"
+                    + " is unreachable.",
             "Redundancy is computed from the shard acknowledgements in the log."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the field

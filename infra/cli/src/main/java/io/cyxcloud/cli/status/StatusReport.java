@@ -6,7 +6,6 @@ import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.HealthVerdict;
 import io.cyxcloud.server.status.core.NodeStatus;
 import io.cyxcloud.server.status.core.RedundancySummary;
-
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +47,7 @@ final class StatusReport {
                 String.format(
                         Locale.ROOT,
                         "%,d chunks in flight; in the last minute %,d shards rebuilt, %,d attempts"
-                            + " failed",
+                                + " failed",
                         status.repairs().size(),
                         status.rebuiltInMinute(),
                         status.failedInMinute()));

@@ -12,17 +12,15 @@ import io.cyxcloud.tools.transfer.TransferProgress.Outcome;
 import io.cyxcloud.tools.transfer.Transfers;
 import io.cyxcloud.tools.transfer.core.MirrorPlan;
 import io.cyxcloud.tools.transfer.core.TransferItem;
-
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.concurrent.Callable;
 
 /** Copies files and objects between the local file system and buckets. */
 @Command(
@@ -48,7 +46,7 @@ public final class CopyCommand implements Callable<Integer> {
             paramLabel = "TO",
             description =
                     "Destination: a local path or s3://BUCKET/KEY. If it is a directory or ends"
-                        + " with a slash, the source is copied into it.")
+                            + " with a slash, the source is copied into it.")
     private String to;
 
     @Option(

@@ -11,7 +11,11 @@ import io.cyxcloud.tools.transfer.TransferProgress.Outcome;
 import io.cyxcloud.tools.transfer.Transfers;
 import io.cyxcloud.tools.transfer.core.MirrorPlan;
 import io.cyxcloud.tools.transfer.core.TransferItem;
-
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -19,19 +23,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.stream.Stream;
-
 /** Synchronizes a directory or bucket prefix with another. */
 @Command(
         name = "mirror",
         description = "Synchronize a directory or bucket prefix with another.",
         footer = {
             "Copies each file or object that is missing from TO, differs in size, or is older than"
-                + " in FROM.",
+                    + " in FROM.",
             "Examples:",
             "  cyxcloud mirror holidays s3://photos/holidays",
             "  cyxcloud mirror --delete s3://photos /backup/photos",

@@ -10,19 +10,16 @@ import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
 import io.cyxcloud.server.roles.UserRegistry;
-
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.util.List;
 
 /** Manages the users of the S3 API. */
 @Command(
@@ -38,7 +35,7 @@ public final class UserCommand {
             description = "Create a user.",
             footer =
                     "A new user has no access key. Create one with 'cyxcloud user key create"
-                        + " NAME'.")
+                            + " NAME'.")
     int create(
             @Mixin UserOptions users,
             @Parameters(
@@ -105,7 +102,7 @@ public final class UserCommand {
                             paramLabel = "N",
                             description =
                                     "Maximum number of buckets. 0 selects the default,"
-                                        + " gateway.bucketsPerUserMax.")
+                                            + " gateway.bucketsPerUserMax.")
                     @Nullable Long buckets)
             throws InterruptedException, IOException {
         if (buckets != null && buckets < 0) {

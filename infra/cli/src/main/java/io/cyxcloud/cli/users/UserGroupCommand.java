@@ -8,17 +8,15 @@ import io.cyxcloud.events.identity.IdentityCommand.DeleteEntity;
 import io.cyxcloud.events.identity.IdentityCommand.SetMembership;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.server.json.EventJson;
-
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.util.List;
 
 /** Manages groups of users that share policies. */
 @Command(name = "group", description = "Manage groups of users that share policies.")
@@ -37,7 +35,7 @@ public final class UserGroupCommand {
             description = "Create a group.",
             footer =
                     "Grant permissions to its members with 'cyxcloud user policy set --group GROUP"
-                        + " ...'.")
+                            + " ...'.")
     int create(@Mixin UserOptions users, @Mixin GroupParameter group)
             throws InterruptedException, IOException {
         users.change(

@@ -12,16 +12,14 @@ import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
 import io.cyxcloud.server.roles.UserRegistry;
-
+import java.io.IOException;
+import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-
-import java.io.IOException;
-import java.io.PrintWriter;
 
 /** Manages the access keys of users. */
 @Command(name = "key", description = "Manage access keys of users.")

@@ -10,11 +10,9 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.roles.UserRegistry;
-
-import picocli.CommandLine.Mixin;
-
 import java.io.IOException;
 import java.util.UUID;
+import picocli.CommandLine.Mixin;
 
 /**
  * Options and shared logic for user commands: connects to metadata and turns rejections into

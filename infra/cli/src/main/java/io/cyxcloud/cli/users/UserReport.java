@@ -1,22 +1,19 @@
 package io.cyxcloud.cli.users;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.cyxcloud.events.identity.AccessKeyRow;
 import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityReply.IdentityRejected;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.s3.identity.AccessKeyPair;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Formats users, groups, policies, access keys and rejections as text. Pure. */
 final class UserReport {

@@ -9,10 +9,8 @@ import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.PartitionDigest;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.server.error.OperatorException;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 class DigestReportTest {
     private static PartitionDigest digest(int partition, String word) {

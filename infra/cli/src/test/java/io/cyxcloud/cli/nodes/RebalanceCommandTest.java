@@ -12,11 +12,9 @@ import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.repair.core.balance.ClusterBalance;
 import io.cyxcloud.repair.core.pace.ReadLatencyThrottler;
 import io.cyxcloud.repair.core.pace.ThrottleLimits;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 class RebalanceCommandTest {
     private static NodeInfo node(String id, NodeHealth health) {

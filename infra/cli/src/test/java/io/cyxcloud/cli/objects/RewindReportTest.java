@@ -6,11 +6,9 @@ import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.placement.restore.PointInTimeRestore.Outcome;
 import io.cyxcloud.placement.restore.PointInTimeRestore.Step;
 import io.cyxcloud.placement.restore.core.KeyChange;
-
-import org.junit.jupiter.api.Test;
-
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import org.junit.jupiter.api.Test;
 
 /** Checks that the report has exactly one line per change, for any key. */
 class RewindReportTest {

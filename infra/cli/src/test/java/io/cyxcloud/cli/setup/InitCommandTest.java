@@ -5,12 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.server.pki.RootCredentials;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
-import picocli.CommandLine;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -18,6 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 class InitCommandTest {
     @TempDir private Path directory;

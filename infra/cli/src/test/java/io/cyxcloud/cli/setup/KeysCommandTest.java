@@ -6,12 +6,6 @@ import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.ingest.crypto.DataKey;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
-import picocli.CommandLine;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -20,6 +14,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 class KeysCommandTest {
     @TempDir private Path directory;

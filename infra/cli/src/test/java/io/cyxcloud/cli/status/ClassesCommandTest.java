@@ -10,11 +10,9 @@ import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.server.json.EventJson;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.Comparator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 class ClassesCommandTest {
     /** Returns a map with the nodes spread over the datacenters, one node per rack. */
@@ -50,7 +48,7 @@ class ClassesCommandTest {
         assertThat(ClassesCommand.table(map(14, 4), StorageClass.ALL).lines())
                 .contains(
                         "LOCAL     LRC(12,2,2)  refused: LOCAL needs 16 nodes: the 14 members can"
-                            + " hold only 14 shards of a chunk");
+                                + " hold only 14 shards of a chunk");
     }
 
     @Test

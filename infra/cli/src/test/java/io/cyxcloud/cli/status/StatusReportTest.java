@@ -11,11 +11,9 @@ import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.LogRates;
 import io.cyxcloud.server.status.core.NodeStatus;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 class StatusReportTest {
     @Test

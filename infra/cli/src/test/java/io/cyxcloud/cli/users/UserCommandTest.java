@@ -13,14 +13,11 @@ import io.cyxcloud.events.identity.InlinePolicy;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.server.json.EventJson;
-
-import org.junit.jupiter.api.Test;
-
-import picocli.CommandLine;
-
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 class UserCommandTest {
     private static final UserRow ALICE =

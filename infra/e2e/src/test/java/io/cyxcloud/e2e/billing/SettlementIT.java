@@ -36,19 +36,6 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.testkit.cluster.SharedBroker;
 import io.cyxcloud.testkit.cluster.TestBroker;
-
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
-
-import picocli.CommandLine;
-
-import software.sava.core.accounts.Signer;
-
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.math.BigDecimal;
@@ -61,6 +48,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import software.sava.core.accounts.Signer;
 
 /**
  * Closes two days exactly once, recomputes their statements, and pays one node's day exactly once.

@@ -4,12 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-
-import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
-
-import software.amazon.awssdk.services.s3.model.S3Exception;
-
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Steps that the tests of full disks share. */
 final class FullCluster {

@@ -2,18 +2,15 @@ package io.cyxcloud.e2e.capacity;
 
 import static io.cyxcloud.e2e.capacity.FullCluster.eventually;
 import static io.cyxcloud.e2e.capacity.FullCluster.run;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
-
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.nio.file.Path;
-import java.util.List;
 
 /** Nodes that reach their configured capacity, with all data in their open segments. */
 @Tag("faults")

@@ -17,17 +17,14 @@ import io.minio.Result;
 import io.minio.SourceObject;
 import io.minio.messages.DeleteRequest;
 import io.minio.messages.Item;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
-
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 /** Tests MinIO's Java client: uploads of unknown length, composed objects and listings. */
 @ExtendWith(SharedCluster.class)

@@ -3,7 +3,6 @@ package io.cyxcloud.e2e.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -5,16 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.cli.dev.DevDatabase;
 import io.cyxcloud.server.process.StartupWatch;
-
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** PostgreSQL is a daemon, not a child process, and must still end with its cluster. */
 @Tag("faults")

@@ -6,15 +6,13 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.e2e.support.DevProcess;
 import io.cyxcloud.e2e.support.Shell;
 import io.cyxcloud.server.process.ProcessProgress;
-
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks that {@code cyxcloud dev} waits as long as startup makes progress and never leaves a child

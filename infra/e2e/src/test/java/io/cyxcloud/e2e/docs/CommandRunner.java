@@ -2,7 +2,6 @@ package io.cyxcloud.e2e.docs;
 
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.e2e.docs.MarkdownPage.CodeBlock;
-
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -4,10 +4,6 @@ import static java.util.stream.Collectors.joining;
 
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-
-import org.apache.avro.Schema;
-import org.apache.avro.specific.SpecificData;
-
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.avro.Schema;
+import org.apache.avro.specific.SpecificData;
 
 /** Renders the topic catalogue, and every Avro type that can occur on a topic. */
 final class EventsPage {
@@ -31,9 +29,9 @@ final class EventsPage {
                 new Page("Topics and events")
                         .paragraph(
                                 "Values are Avro records in the [wire"
-                                    + " format](../internals/formats.md#kafka-records) of"
-                                    + " Apicurio's serdes. Consume them with"
-                                    + " `isolation.level=read_committed`.")
+                                        + " format](../internals/formats.md#kafka-records) of"
+                                        + " Apicurio's serdes. Consume them with"
+                                        + " `isolation.level=read_committed`.")
                         .heading(2, "Topics")
                         .table(
                                 List.of(

@@ -6,11 +6,6 @@ import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.server.config.ConfigKey;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.metrics.Metric;
-
-import org.junit.jupiter.api.Test;
-
-import picocli.CommandLine;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +17,8 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 /**
  * Generates the reference pages from the code, and fails if a stored page differs. {@code
@@ -64,8 +61,8 @@ class ReferencePagesTest {
                 new Page("Configuration")
                         .paragraph(
                                 "Settings come from a YAML file (`--config`), environment variables"
-                                    + " and `--set KEY=VALUE` flags. A later source overrides an"
-                                    + " earlier one, and an unknown key is an error.");
+                                        + " and `--set KEY=VALUE` flags. A later source overrides an"
+                                        + " earlier one, and an unknown key is an error.");
         group(ConfigKey.of(CyxConfig.class).stream(), key -> key.path().split("\\.", -1)[0])
                 .forEach((section, keys) ->
                         page.heading(2, section)
@@ -95,10 +92,10 @@ class ReferencePagesTest {
                 new Page("Metrics")
                         .paragraph(
                                 "Every process except the broker serves Prometheus metrics at"
-                                    + " `/metrics` on `metrics.port`. Besides those below, it"
-                                    + " exports Micrometer's standard `jvm_*`, `process_*` and"
-                                    + " `system_*` metrics. The `cluster` metrics come from the"
-                                    + " console role.");
+                                        + " `/metrics` on `metrics.port`. Besides those below, it"
+                                        + " exports Micrometer's standard `jvm_*`, `process_*` and"
+                                        + " `system_*` metrics. The `cluster` metrics come from the"
+                                        + " console role.");
         group(Arrays.stream(Metric.values()), metric -> metric.prometheusName().split("_", -1)[1])
                 .forEach((section, metrics) ->
                         page.heading(2, section)

@@ -6,7 +6,6 @@ import io.cyxcloud.s3.operations.core.ApiOperation;
 import io.cyxcloud.s3.operations.core.Member;
 import io.cyxcloud.s3.operations.core.Route;
 import io.cyxcloud.s3.operations.core.S3Api;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +25,7 @@ final class S3OperationsPage {
         return new Page("S3 operations")
                 .paragraph(
                         "[S3 compatibility](s3-compatibility.md) explains the states and the"
-                            + " behaviour of each feature. `b` is a bucket and `k` a key.")
+                                + " behaviour of each feature. `b` is a bucket and `k` a key.")
                 .heading(2, "Operations")
                 .table(
                         List.of("operation", "request", "supported", "remarks"),

@@ -3,10 +3,8 @@ package io.cyxcloud.e2e.gateway;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-
-import org.slf4j.LoggerFactory;
-
 import java.util.List;
+import org.slf4j.LoggerFactory;
 
 /** Captures this process's log messages about new connections to nodes. */
 final class NodeConnections implements AutoCloseable {

@@ -8,15 +8,13 @@ import io.cyxcloud.e2e.support.RawConnection.RawResponse;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
-
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Loads a gateway with idle, slow and excess connections. */
 @ExtendWith(SharedCluster.class)

@@ -6,12 +6,10 @@ import io.cyxcloud.s3.auth.core.SigningKey;
 import io.cyxcloud.s3.auth.core.SigningScope;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.RequestHead;
-
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
-
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 /**
  * Signs requests that no SDK would send, using the gateway's own canonicalization. The signing time

@@ -6,9 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.UriCodec;
-
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
-
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Random;
@@ -16,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 /**
  * Generates requests from seeds: realistic signed requests with some edge-case values, often

@@ -160,8 +160,8 @@ final class RequestTemplates {
                             false,
                             "delete",
                             "<Delete><Object><Key>~a~</Key></Object><Object><Key>~b~</Key><VersionId>"
-                                + "~null~</VersionId><ETag>~a~</ETag></Object><Quiet>~true~"
-                                + "</Quiet></Delete>"),
+                                    + "~null~</VersionId><ETag>~a~</ETag></Object><Quiet>~true~"
+                                    + "</Quiet></Delete>"),
                     new Subresource(
                             "GET PUT",
                             false,
@@ -173,18 +173,18 @@ final class RequestTemplates {
                             false,
                             "lifecycle",
                             "<LifecycleConfiguration><Rule><ID>~r~</ID><Filter><And><Prefix>~x~"
-                                + "</Prefix><Tag><Key>~a~</Key><Value>~b~</Value></Tag>"
-                                + "<ObjectSizeLessThan>~500~</ObjectSizeLessThan></And></Filter>"
-                                + "<Status>~Enabled~</Status><Expiration><Days>~3000~</Days>"
-                                + "</Expiration></Rule></LifecycleConfiguration>"),
+                                    + "</Prefix><Tag><Key>~a~</Key><Value>~b~</Value></Tag>"
+                                    + "<ObjectSizeLessThan>~500~</ObjectSizeLessThan></And></Filter>"
+                                    + "<Status>~Enabled~</Status><Expiration><Days>~3000~</Days>"
+                                    + "</Expiration></Rule></LifecycleConfiguration>"),
                     new Subresource(
                             "GET PUT DELETE",
                             false,
                             "cors",
                             "<CORSConfiguration><CORSRule><AllowedOrigin>~*~</AllowedOrigin>"
-                                + "<AllowedMethod>~PUT~</AllowedMethod><AllowedHeader>~*~"
-                                + "</AllowedHeader><MaxAgeSeconds>~5~</MaxAgeSeconds>"
-                                + "<ExposeHeader>~a~</ExposeHeader></CORSRule></CORSConfiguration>"),
+                                    + "<AllowedMethod>~PUT~</AllowedMethod><AllowedHeader>~*~"
+                                    + "</AllowedHeader><MaxAgeSeconds>~5~</MaxAgeSeconds>"
+                                    + "<ExposeHeader>~a~</ExposeHeader></CORSRule></CORSConfiguration>"),
                     new Subresource(
                             "GET PUT DELETE",
                             false,
@@ -210,25 +210,25 @@ final class RequestTemplates {
                             false,
                             "policy",
                             "{\"Version\":\"~2012-10-17~\",\"Statement\":[{\"Effect\":\"~Allow~\","
-                                + "\"Principal\":\"~*~\",\"Action\":\"~s3:GetObject~\",\"Resource\":"
-                                + "\"~arn:aws:s3:::fuzz/*~\",\"Condition\":{\"~IpAddress~\":"
-                                + "{\"~aws:SourceIp~\":\"~10.0.0.0/8~\"}}}]}"),
+                                    + "\"Principal\":\"~*~\",\"Action\":\"~s3:GetObject~\",\"Resource\":"
+                                    + "\"~arn:aws:s3:::fuzz/*~\",\"Condition\":{\"~IpAddress~\":"
+                                    + "{\"~aws:SourceIp~\":\"~10.0.0.0/8~\"}}}]}"),
                     new Subresource(
                             "GET PUT DELETE",
                             false,
                             "website",
                             "<WebsiteConfiguration><IndexDocument><Suffix>~a~</Suffix></IndexDocument>"
-                                + "<RoutingRules><RoutingRule><Condition><KeyPrefixEquals>~b~"
-                                + "</KeyPrefixEquals></Condition><Redirect><HttpRedirectCode>~301~"
-                                + "</HttpRedirectCode><ReplaceKeyWith>~a~</ReplaceKeyWith></Redirect>"
-                                + "</RoutingRule></RoutingRules></WebsiteConfiguration>"),
+                                    + "<RoutingRules><RoutingRule><Condition><KeyPrefixEquals>~b~"
+                                    + "</KeyPrefixEquals></Condition><Redirect><HttpRedirectCode>~301~"
+                                    + "</HttpRedirectCode><ReplaceKeyWith>~a~</ReplaceKeyWith></Redirect>"
+                                    + "</RoutingRule></RoutingRules></WebsiteConfiguration>"),
                     new Subresource(
                             "GET PUT",
                             false,
                             "logging",
                             "<BucketLoggingStatus><LoggingEnabled><TargetBucket>~none~</TargetBucket>"
-                                + "<TargetPrefix>~a~</TargetPrefix></LoggingEnabled>"
-                                + "</BucketLoggingStatus>"),
+                                    + "<TargetPrefix>~a~</TargetPrefix></LoggingEnabled>"
+                                    + "</BucketLoggingStatus>"),
                     new Subresource(
                             "GET PUT DELETE",
                             false,
@@ -251,8 +251,8 @@ final class RequestTemplates {
                             false,
                             "object-lock",
                             "<ObjectLockConfiguration><ObjectLockEnabled>~Enabled~</ObjectLockEnabled>"
-                                + "<Rule><DefaultRetention><Mode>~GOVERNANCE~</Mode><Days>~1~</Days>"
-                                + "</DefaultRetention></Rule></ObjectLockConfiguration>"),
+                                    + "<Rule><DefaultRetention><Mode>~GOVERNANCE~</Mode><Days>~1~</Days>"
+                                    + "</DefaultRetention></Rule></ObjectLockConfiguration>"),
                     new Subresource(
                             "GET PUT DELETE",
                             true,
@@ -264,10 +264,10 @@ final class RequestTemplates {
                             true,
                             "acl",
                             "<AccessControlPolicy><Owner><ID>~root~</ID></Owner><AccessControlList><Grant><Grantee"
-                                + " xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\""
-                                + " xsi:type=\"~CanonicalUser~\"><ID>~root~</ID></Grantee><Permission>"
-                                + "~READ~</Permission></Grant></AccessControlList>"
-                                + "</AccessControlPolicy>"),
+                                    + " xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\""
+                                    + " xsi:type=\"~CanonicalUser~\"><ID>~root~</ID></Grantee><Permission>"
+                                    + "~READ~</Permission></Grant></AccessControlList>"
+                                    + "</AccessControlPolicy>"),
                     new Subresource("GET", true, "attributes", ""),
                     new Subresource(
                             "GET PUT",
@@ -287,7 +287,7 @@ final class RequestTemplates {
                             true,
                             "uploadId=~u~",
                             "<CompleteMultipartUpload><Part><PartNumber>~1~</PartNumber><ETag>~a~</ETag>"
-                                + "</Part></CompleteMultipartUpload>"),
+                                    + "</Part></CompleteMultipartUpload>"),
                     new Subresource("GET POST", true, "~torrent~", ""));
 
     private RequestTemplates() {}

@@ -1,27 +1,22 @@
 package io.cyxcloud.e2e.history;
 
 import static io.cyxcloud.testkit.cluster.TestBucketClient.content;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
-
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
-
-import picocli.CommandLine;
-
-import software.amazon.awssdk.services.s3.S3AsyncClient;
-
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import picocli.CommandLine;
+import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /** Tests {@code cyxcloud bucket rewind}. */
 @ExtendWith(SharedCluster.class)

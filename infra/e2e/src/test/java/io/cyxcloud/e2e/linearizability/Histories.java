@@ -9,7 +9,6 @@ import io.cyxcloud.e2e.linearizability.CallResult.Done;
 import io.cyxcloud.e2e.linearizability.CallResult.Observed;
 import io.cyxcloud.e2e.linearizability.CallResult.Rejected;
 import io.cyxcloud.e2e.linearizability.CallResult.Unknown;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

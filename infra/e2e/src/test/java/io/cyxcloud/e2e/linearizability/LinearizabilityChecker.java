@@ -3,9 +3,6 @@ package io.cyxcloud.e2e.linearizability;
 import io.cyxcloud.e2e.linearizability.Call.Create;
 import io.cyxcloud.e2e.linearizability.Call.Put;
 import io.cyxcloud.e2e.linearizability.Call.Replace;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -16,6 +13,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks whether the history of one key is linearizable: whether its operations can be ordered,

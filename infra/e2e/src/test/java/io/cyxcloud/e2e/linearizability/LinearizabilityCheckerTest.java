@@ -8,18 +8,15 @@ import static io.cyxcloud.e2e.linearizability.Histories.rejected;
 import static io.cyxcloud.e2e.linearizability.Histories.replace;
 import static io.cyxcloud.e2e.linearizability.Histories.unknown;
 import static io.cyxcloud.e2e.linearizability.Register.ABSENT;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.e2e.linearizability.Call.Create;
 import io.cyxcloud.e2e.linearizability.Call.Put;
 import io.cyxcloud.testkit.Seeds;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 class LinearizabilityCheckerTest {
     private final long seed = Seeds.next();

@@ -4,18 +4,16 @@ import io.cyxcloud.cli.dev.DevCluster;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.placement.server.PlacementService;
 import io.cyxcloud.server.roles.RoleKind;
-
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
-import org.apache.kafka.common.GroupState;
-import org.awaitility.Awaitility;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
+import org.apache.kafka.common.GroupState;
+import org.awaitility.Awaitility;
 
 /** Observes the consumer group of a cluster's metadata instances through its coordinator. */
 final class PlacementGroup implements AutoCloseable {

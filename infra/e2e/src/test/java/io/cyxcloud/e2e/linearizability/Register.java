@@ -5,7 +5,6 @@ import io.cyxcloud.e2e.linearizability.Call.Delete;
 import io.cyxcloud.e2e.linearizability.Call.Put;
 import io.cyxcloud.e2e.linearizability.Call.Read;
 import io.cyxcloud.e2e.linearizability.Call.Replace;
-
 import java.util.OptionalInt;
 
 /** The sequential specification of one key of an object store. */

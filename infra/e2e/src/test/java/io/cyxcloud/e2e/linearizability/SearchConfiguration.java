@@ -1,8 +1,7 @@
 package io.cyxcloud.e2e.linearizability;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A state of the search: the applied operations and the resulting value. It must not be modified

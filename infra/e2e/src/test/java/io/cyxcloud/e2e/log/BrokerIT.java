@@ -10,7 +10,10 @@ import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.broker.TopicDefinition;
 import io.cyxcloud.testkit.cluster.SharedBroker;
 import io.cyxcloud.testkit.cluster.TestBroker;
-
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -22,11 +25,6 @@ import org.apache.kafka.streams.kstream.Consumed;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 
 /** Tests the embedded broker's topics and settings. */
 @ExtendWith(SharedBroker.class)

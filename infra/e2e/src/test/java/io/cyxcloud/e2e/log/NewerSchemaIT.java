@@ -19,7 +19,12 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.testkit.cluster.SharedBroker;
 import io.cyxcloud.testkit.cluster.TestBroker;
-
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericDatumReader;
@@ -31,13 +36,6 @@ import org.apache.avro.io.EncoderFactory;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.List;
-import java.util.UUID;
 
 /**
  * Simulates a newer version that publishes a new schema and writes records with it. This version
@@ -74,7 +72,7 @@ class NewerSchemaIT {
                                         .replaceFirst(
                                                 "\"fields\":\\[",
                                                 "\"fields\":[{\"name\":\"mood\",\"type\":\"string\","
-                                                    + "\"default\":\"\"},"));
+                                                        + "\"default\":\"\"},"));
         byte[] written = written(known, newer);
         assertThatThrownBy(() -> codec.decode(written)).isInstanceOf(UnknownSchemaException.class);
 

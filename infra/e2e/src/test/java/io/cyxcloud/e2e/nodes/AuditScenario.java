@@ -18,15 +18,13 @@ import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import io.netty.buffer.Unpooled;
-
-import org.awaitility.Awaitility;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.awaitility.Awaitility;
 
 /**
  * Removes one shard, drops the acknowledgement of another and adds a stray shard, all without the

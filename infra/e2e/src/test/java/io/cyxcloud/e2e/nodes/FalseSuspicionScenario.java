@@ -11,14 +11,12 @@ import io.cyxcloud.events.node.NodeEvent.NodeFailed;
 import io.cyxcloud.events.node.NodeEvent.NodeSuspected;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.testkit.cluster.TestCluster;
-
-import org.awaitility.Awaitility;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 
 /** Checks that harmless process pauses do not cause any node to be suspected. */
 final class FalseSuspicionScenario {

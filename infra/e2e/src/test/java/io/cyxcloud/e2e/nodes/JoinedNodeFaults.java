@@ -2,17 +2,15 @@ package io.cyxcloud.e2e.nodes;
 
 import io.cyxcloud.e2e.support.ProcessFaults;
 import io.cyxcloud.testkit.cluster.TestCluster;
-
-import org.awaitility.Awaitility;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.awaitility.Awaitility;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Adds nodes to a running cluster and injects the faults that need a separate process, a network or

@@ -2,13 +2,11 @@ package io.cyxcloud.e2e.nodes;
 
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.testkit.cluster.TestCluster;
-
-import picocli.CommandLine;
-
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
+import picocli.CommandLine;
 
 /** Runs {@code cyxcloud node} commands against a test cluster. Not thread-safe. */
 final class NodeCommandRunner {

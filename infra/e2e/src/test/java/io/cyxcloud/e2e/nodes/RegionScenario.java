@@ -7,13 +7,11 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
-
-import software.amazon.awssdk.services.s3.S3AsyncClient;
-
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /** Tests a bucket whose region consists of two of the datacenters. */
 final class RegionScenario implements AutoCloseable {

@@ -6,11 +6,9 @@ import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.testkit.cluster.FakeOtlpCollector;
 import io.cyxcloud.testkit.cluster.FakeOtlpCollector.ReceivedSpan;
 import io.opentelemetry.proto.trace.v1.Span;
-
-import org.awaitility.Awaitility;
-
 import java.time.Duration;
 import java.util.List;
+import org.awaitility.Awaitility;
 
 /**
  * Checks that a repair has one trace, from the decision through the agent to metadata and the

@@ -7,17 +7,14 @@ import io.cyxcloud.testkit.cluster.FakeOtlpCollector.ReceivedSpan;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.opentelemetry.proto.trace.v1.Span;
-
+import java.time.Duration;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-
 import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
-
-import java.time.Duration;
-import java.util.List;
 
 /** Checks that each request has one trace with spans from the gateway, metadata and the nodes. */
 @ExtendWith(SharedCluster.class)

@@ -1,11 +1,9 @@
 package io.cyxcloud.e2e.recovery;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import static java.util.Objects.requireNonNull;
-
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.json.Json;
@@ -15,15 +13,6 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.server.logcopy.ArchiveDirectory;
 import io.cyxcloud.server.logcopy.ManifestChain;
 import io.cyxcloud.testkit.cluster.Commands;
-
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import picocli.CommandLine;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -31,6 +20,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
 
 /**
  * After the loss of all brokers and state stores, the export and the nodes' shards restore the

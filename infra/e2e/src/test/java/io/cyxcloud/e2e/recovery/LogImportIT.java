@@ -14,20 +14,18 @@ import io.cyxcloud.server.logcopy.SampleExport;
 import io.cyxcloud.server.logcopy.core.ExportManifest;
 import io.cyxcloud.testkit.cluster.TestBroker;
 import io.cyxcloud.tools.archive.LogImport;
-
-import org.apache.kafka.clients.consumer.Consumer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests imports. Each test gets a new broker, as an import requires. */
 @Tag("faults")

@@ -6,11 +6,6 @@ import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.cli.dev.DevDatabase;
 import io.cyxcloud.cli.dev.DevPorts;
 import io.cyxcloud.e2e.support.GatewayMetricsProbe;
-
-import org.awaitility.Awaitility;
-
-import picocli.CommandLine;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -28,6 +23,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.awaitility.Awaitility;
+import picocli.CommandLine;
 
 /** Queries the PostgreSQL projection of a running cluster. */
 final class ProjectionScenario {

@@ -1,15 +1,13 @@
 package io.cyxcloud.e2e.s3;
 
 import static io.cyxcloud.testkit.cluster.TestBucketClient.assertRejected;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.BucketAccelerateStatus;
 import software.amazon.awssdk.services.s3.model.BucketCannedACL;
@@ -18,8 +16,6 @@ import software.amazon.awssdk.services.s3.model.Payer;
 import software.amazon.awssdk.services.s3.model.PublicAccessBlockConfiguration;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryptionRule;
-
-import java.util.List;
 
 /** Tests default encryption, public access, ownership and the unsupported bucket settings. */
 @ExtendWith(SharedCluster.class)

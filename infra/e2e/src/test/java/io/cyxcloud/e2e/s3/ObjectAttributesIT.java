@@ -1,22 +1,18 @@
 package io.cyxcloud.e2e.s3;
 
 import static io.cyxcloud.testkit.cluster.TestBucketClient.assertRejected;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-
 import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.GetObjectAttributesResponse;
 import software.amazon.awssdk.services.s3.model.ObjectAttributes;
-
-import java.util.List;
 
 /** Tests GetObjectAttributes through the AWS SDK. */
 @ExtendWith(SharedCluster.class)

@@ -3,11 +3,9 @@ package io.cyxcloud.e2e.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.testkit.cluster.TestBucketClient;
-
-import software.amazon.awssdk.services.s3.model.S3Exception;
-
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
  * A counter stored in an object and incremented with If-Match. No increment may be lost, whichever

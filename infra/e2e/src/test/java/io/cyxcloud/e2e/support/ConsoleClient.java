@@ -3,10 +3,8 @@ package io.cyxcloud.e2e.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.testkit.cluster.TestCluster;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

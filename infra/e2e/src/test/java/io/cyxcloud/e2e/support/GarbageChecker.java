@@ -20,7 +20,6 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
-
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -2,12 +2,10 @@ package io.cyxcloud.e2e.support;
 
 import io.cyxcloud.cli.dev.DevCluster;
 import io.cyxcloud.server.roles.RoleKind;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.util.List;
 import java.util.Random;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Kills, pauses and restarts a cluster's processes. */
 public final class ProcessFaults {

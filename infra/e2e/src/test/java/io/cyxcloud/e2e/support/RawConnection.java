@@ -2,8 +2,6 @@ package io.cyxcloud.e2e.support;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,6 +11,7 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** A raw TCP connection to a gateway that sends arbitrary bytes. Not thread-safe. */
 public final class RawConnection implements AutoCloseable {

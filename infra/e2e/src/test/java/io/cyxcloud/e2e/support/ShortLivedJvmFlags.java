@@ -1,7 +1,6 @@
 package io.cyxcloud.e2e.support;
 
 import io.cyxcloud.server.roles.RoleKind;
-
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,16 +3,14 @@ package io.cyxcloud.e2e.support;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.server.broker.TopicDefinition;
-
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.awaitility.Awaitility;
-
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 
 /** Makes a broker-stamped topic keep its writers' timestamps until this is closed. */
 public final class WriterTimestamps implements AutoCloseable {

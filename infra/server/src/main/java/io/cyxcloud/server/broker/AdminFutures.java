@@ -1,13 +1,11 @@
 package io.cyxcloud.server.broker;
 
 import io.cyxcloud.events.log.LogUnavailableException;
-
-import org.apache.kafka.common.KafkaFuture;
-
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.KafkaFuture;
 
 /** Waits for the results of Kafka admin client calls. */
 public final class AdminFutures {

@@ -2,7 +2,6 @@ package io.cyxcloud.server.broker;
 
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.AlertKind;
-
 import java.util.Optional;
 
 /**

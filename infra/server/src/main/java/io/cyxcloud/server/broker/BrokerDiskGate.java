@@ -3,14 +3,12 @@ package io.cyxcloud.server.broker;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.server.config.CyxConfig;
-
+import java.time.Duration;
+import java.util.List;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.time.Duration;
-import java.util.List;
 
 /**
  * Admission control for a gateway: rejects new data while a broker's disk is full, so that the

@@ -2,18 +2,16 @@ package io.cyxcloud.server.broker;
 
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.server.config.CyxConfig;
-
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
-import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
-import org.apache.kafka.clients.admin.LogDirDescription;
-import org.apache.kafka.common.Node;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
+import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.common.Node;
 
 /**
  * Reads the brokers' free disk space with Kafka's {@code describeLogDirs}, which also works for

@@ -2,15 +2,13 @@ package io.cyxcloud.server.broker;
 
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.shardstore.engine.log.SpaceReserve;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a {@link SpaceReserve} in a broker's log directory. Kafka halts when a write fails for lack

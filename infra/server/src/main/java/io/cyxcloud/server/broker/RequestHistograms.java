@@ -1,9 +1,8 @@
 package io.cyxcloud.server.broker;
 
-import org.apache.kafka.server.metrics.KafkaMetricsGroup;
-
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
 /**
  * Makes the broker use uniform, array-based histograms for its frequent requests. Kafka's default

@@ -3,11 +3,9 @@ package io.cyxcloud.server.broker;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.config.CyxConfig;
-
-import org.apache.kafka.clients.admin.NewTopic;
-
 import java.time.Duration;
 import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
 
 /** Defines the Kafka configuration of the catalogue's topics. Pure. */
 public final class TopicDefinition {

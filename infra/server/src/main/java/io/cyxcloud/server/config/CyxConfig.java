@@ -1,7 +1,6 @@
 package io.cyxcloud.server.config;
 
 import io.cyxcloud.shardstore.client.Transport;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,19 +38,19 @@ public record CyxConfig(
                     String bootstrapServers,
             @Doc(
                             "replication factor of the topics that `topics create` creates; dev"
-                                + " uses one replica per broker, up to 3")
+                                    + " uses one replica per broker, up to 3")
                     @Default("3")
                     @Range(min = 1, max = 9)
                     int replicationFactor,
             @Doc(
                             "number of partitions of the topics keyed by object; cannot be changed"
-                                + " once the topics exist")
+                                    + " once the topics exist")
                     @Default("4")
                     @Range(min = 1, max = 1024)
                     int objectPartitions,
             @Doc(
                             "number of partitions of the topics keyed by stream; cannot be changed"
-                                + " once the topics exist")
+                                    + " once the topics exist")
                     @Default("4")
                     @Range(min = 1, max = 1024)
                     int chunkPartitions,
@@ -93,7 +92,7 @@ public record CyxConfig(
                     List<String> voters,
             @Doc(
                             "Kafka cluster id (22 characters), the same for all brokers; a single"
-                                + " broker generates its own")
+                                    + " broker generates its own")
                     @Default("")
                     String clusterId,
             @Doc("rack of this broker; replicas are spread across racks") @Default("") String rack,
@@ -104,15 +103,15 @@ public record CyxConfig(
     public record Cluster(
             @Doc(
                             "failure detection profile. normal: detects a failed node within 10 s"
-                                + " and tolerates 3 s pauses; fast: within 3 s, tolerates 1 s"
-                                + " pauses")
+                                    + " and tolerates 3 s pauses; fast: within 3 s, tolerates 1 s"
+                                    + " pauses")
                     @Default("normal")
                     FailureDetectionProfile detection,
             @Doc(
                             "regions as name=datacenters, such as eu-west-1=dc1+dc2. A bucket's"
-                                + " LocationConstraint selects a region, and its objects stay"
-                                + " there. gateway.region is also a region, and spans all"
-                                + " datacenters unless it is listed here")
+                                    + " LocationConstraint selects a region, and its objects stay"
+                                    + " there. gateway.region is also a region, and spans all"
+                                    + " datacenters unless it is listed here")
                     @Default("")
                     Map<String, String> regions) {}
 
@@ -129,9 +128,9 @@ public record CyxConfig(
                     int port,
             @Doc(
                             "comma-separated host:port list of relays, for a node that cannot"
-                                + " accept inbound connections (such as behind NAT). The node"
-                                + " registers with the first relay that accepts it and does not"
-                                + " listen itself; empty: listen on host and port")
+                                    + " accept inbound connections (such as behind NAT). The node"
+                                    + " registers with the first relay that accepts it and does not"
+                                    + " listen itself; empty: listen on host and port")
                     @Default("")
                     List<String> relays,
             @Doc("data directory for shards") @Default("data/node-1") Path dataDir,
@@ -139,7 +138,7 @@ public record CyxConfig(
                     List<String> dataDirs,
             @Doc(
                             "maximum bytes to store, divided equally among the disks; 0: the size"
-                                + " of the disks")
+                                    + " of the disks")
                     @Default("0")
                     ByteSize capacity,
             @Doc("new shards are rejected while the file system has less free space")
@@ -151,8 +150,8 @@ public record CyxConfig(
                     Duration reconcileEvery,
             @Doc(
                             "space for a copy of the event log that `cyxcloud salvage` can use, in"
-                                + " addition to capacity; 0: no copy. Copies on three nodes are"
-                                + " enough")
+                                    + " addition to capacity; 0: no copy. Copies on three nodes are"
+                                    + " enough")
                     @Default("0")
                     ByteSize logCopyMax,
             @Doc("maximum lag of the log copy") @Default("10s") Duration logCopyEvery) {}
@@ -166,7 +165,7 @@ public record CyxConfig(
                     int port,
             @Doc(
                             "maximum concurrent connections to nodes; one node may use an eighth of"
-                                + " them. Each buffers up to 256 KiB while one end is not reading")
+                                    + " them. Each buffers up to 256 KiB while one end is not reading")
                     @Default("2048")
                     @Range(min = 1, max = 100_000)
                     int connectionsMax) {}
@@ -187,14 +186,14 @@ public record CyxConfig(
                     int standbys,
             @Doc(
                             "Kafka Streams threads; ideally one per object and chunk partition that"
-                                + " this instance owns")
+                                    + " this instance owns")
                     @Default("8")
                     @Range(min = 1, max = 32)
                     int threads,
             @Doc(
                             "off-heap memory for the state stores, at least 48MiB; 0: 1/32 of the"
-                                + " machine's or container's memory, or 48MiB if the process also"
-                                + " runs other roles")
+                                    + " machine's or container's memory, or 48MiB if the process also"
+                                    + " runs other roles")
                     @Default("0")
                     ByteSize cache,
             @Doc("rack of this instance; standbys are placed in other racks where possible")
@@ -202,13 +201,13 @@ public record CyxConfig(
                     String rack,
             @Doc(
                             "time without heartbeats after which an instance loses its partitions;"
-                                + " 3s to 30s. Brokers reject values below"
-                                + " group.min.session.timeout.ms")
+                                    + " 3s to 30s. Brokers reject values below"
+                                    + " group.min.session.timeout.ms")
                     @Default("6s")
                     Duration sessionTimeout,
             @Doc(
                             "history window: how long the shards of deleted and overwritten objects"
-                                + " are retained")
+                                    + " are retained")
                     @Default("7d")
                     Duration horizon,
             @Doc(
@@ -221,17 +220,17 @@ public record CyxConfig(
                     Duration autoTrimKeep,
             @Doc(
                             "time after which shards with no placement record in the log are"
-                                + " deleted; must exceed every gateway's ingest.lease")
+                                    + " deleted; must exceed every gateway's ingest.lease")
                     @Default("8d")
                     Duration unplacedRetention,
             @Doc(
                             "length of a day in bucket lifecycle rules that are set from now on;"
-                                + " use less than 1d only in tests")
+                                    + " use less than 1d only in tests")
                     @Default("1d")
                     Duration lifecycleDay,
             @Doc(
                             "minimum duration of a drain, so that all writers learn of it; use less"
-                                + " than 45s only in tests")
+                                    + " than 45s only in tests")
                     @Default("45s")
                     Duration drainMin,
             @Doc("comma-separated host:port list of query servers, used by all other roles")
@@ -263,8 +262,8 @@ public record CyxConfig(
                     ByteSize bytesInFlightPerLinkMax,
             @Doc(
                             "lowest percentage of the repair and rebalancing limits that the"
-                                + " throttle allows when gateway reads slow down; 100: never"
-                                + " throttle")
+                                    + " throttle allows when gateway reads slow down; 100: never"
+                                    + " throttle")
                     @Default("12")
                     @Range(min = 1, max = 100)
                     int throttleFloorPercent,
@@ -273,13 +272,13 @@ public record CyxConfig(
                     ByteSize rebalanceBytesPerHour,
             @Doc(
                             "maximum bytes per hour that rebalancing moves between one datacenter"
-                                + " and the others")
+                                    + " and the others")
                     @Default("100GB")
                     ByteSize rebalanceLinkBytesPerHour,
             @Doc(
                             "rebalancing starts when a node's utilization differs from the"
-                                + " cluster's by this many percentage points, and stops at half of"
-                                + " that")
+                                    + " cluster's by this many percentage points, and stops at half of"
+                                    + " that")
                     @Default("5")
                     @Range(min = 1, max = 50)
                     int rebalanceSkewPercent) {}
@@ -301,7 +300,7 @@ public record CyxConfig(
                     List<String> websiteDomains,
             @Doc(
                             "S3 Object Ownership setting of new buckets, which determines who owns"
-                                + " objects and whether ACLs apply")
+                                    + " objects and whether ACLs apply")
                     @Default("BucketOwnerEnforced")
                     String ownership,
             @Doc("PEM file with the endpoint's TLS certificate chain; empty: plain HTTP")
@@ -311,18 +310,18 @@ public record CyxConfig(
                     String tlsKey,
             @Doc(
                             "allow SSE-C keys over plain HTTP, such as behind a proxy that"
-                                + " terminates TLS; always allowed from the local machine")
+                                    + " terminates TLS; always allowed from the local machine")
                     @Default("false")
                     boolean customerKeysInClear,
             @Doc(
                             "rate limit per access key and gateway, in requests per second; excess"
-                                + " requests get SlowDown; 0: no limit")
+                                    + " requests get SlowDown; 0: no limit")
                     @Default("0")
                     @Range(min = 0, max = 1_000_000)
                     int requestsPerSecondMax,
             @Doc(
                             "maximum concurrent requests per access key and gateway; excess"
-                                + " requests get SlowDown; 0: no limit")
+                                    + " requests get SlowDown; 0: no limit")
                     @Default("0")
                     @Range(min = 0, max = 1_000_000)
                     int requestsPerKeyMax,
@@ -333,12 +332,12 @@ public record CyxConfig(
             @Doc("write every request to cyx.access-log") @Default("true") boolean accessLog,
             @Doc(
                             "interval at which server access logs are delivered for buckets with"
-                                + " logging enabled; requires accessLog")
+                                    + " logging enabled; requires accessLog")
                     @Default("5m")
                     Duration bucketLogEvery,
             @Doc(
                             "OpenID Connect issuers whose tokens may assume roles, as"
-                                + " URL=audiences; separate audiences with spaces")
+                                    + " URL=audiences; separate audiences with spaces")
                     @Default("")
                     Map<String, String> tokenIssuers,
             @Doc("file with the root access key and secret, mode 600") @Default("data/credentials")
@@ -353,7 +352,7 @@ public record CyxConfig(
                     int port,
             @Doc(
                             "file in the format of gateway.credentials, with a key pair that can"
-                                + " view cluster health but no stored data; empty: none")
+                                    + " view cluster health but no stored data; empty: none")
                     @Default("")
                     String healthCredentials) {}
 
@@ -361,7 +360,7 @@ public record CyxConfig(
     public record Projection(
             @Doc(
                             "database URL, as jdbc:postgresql://HOST:PORT/NAME; empty in dev: start"
-                                + " a local database")
+                                    + " a local database")
                     @Default("")
                     String jdbcUrl,
             @Doc("database user; empty: the user in the URL, or the operating system user")
@@ -369,7 +368,7 @@ public record CyxConfig(
                     String user,
             @Doc(
                             "file with the database password, mode 600; empty: no password, or the"
-                                + " one in the URL")
+                                    + " one in the URL")
                     @Default("")
                     String passwordFile,
             @Doc("how long gateway requests are retained in the tables") @Default("3d")
@@ -382,8 +381,8 @@ public record CyxConfig(
     public record Notifications(
             @Doc(
                             "targets as name=address, where address is http://HOST/PATH,"
-                                + " https://HOST/PATH or kafka:TOPIC. Buckets refer to them as"
-                                + " arn:aws:sns:::NAME or arn:aws:sqs:::NAME")
+                                    + " https://HOST/PATH or kafka:TOPIC. Buckets refer to them as"
+                                    + " arn:aws:sns:::NAME or arn:aws:sqs:::NAME")
                     @Default("")
                     Map<String, String> targets) {}
 
@@ -391,7 +390,7 @@ public record CyxConfig(
     public record Ingest(
             @Doc(
                             "plaintext size of a chunk, the unit of erasure coding; 0: derive it"
-                                + " from bandwidth and latency")
+                                    + " from bandwidth and latency")
                     @Default("0")
                     ByteSize chunkSize,
             @Doc("bandwidth to the nodes in bytes per second, used to choose the chunk size")
@@ -407,7 +406,7 @@ public record CyxConfig(
                     ByteSize inlineSizeMax,
             @Doc(
                             "maximum bytes of request bodies buffered per process; writers wait"
-                                + " beyond this limit")
+                                    + " beyond this limit")
                     @Default("192MiB")
                     ByteSize bytesInFlightMax,
             @Doc("cores used for erasure coding and hashing; 0: all")
@@ -418,12 +417,12 @@ public record CyxConfig(
                     Duration lease,
             @Doc(
                             "master key file, whose keys wrap the data keys; created on first use"
-                                + " with mode 600")
+                                    + " with mode 600")
                     @Default("data/keys/master.key")
                     Path keyFile,
             @Doc(
                             "file with the passphrase that unlocks keyFile, mode 600; empty:"
-                                + " keyFile is not locked")
+                                    + " keyFile is not locked")
                     @Default("")
                     Path keyPassphrase) {}
 
@@ -431,7 +430,7 @@ public record CyxConfig(
     public record Net(
             @Doc(
                             "transport to storage nodes. auto: TCP within a datacenter and QUIC"
-                                + " between datacenters; quic falls back to tcp")
+                                    + " between datacenters; quic falls back to tcp")
                     @Default("auto")
                     Transport transport,
             @Doc("datacenter of this process; empty: infer locality from the round-trip time")
@@ -454,9 +453,9 @@ public record CyxConfig(
             @Doc("address to listen on") @Default("127.0.0.1") String host,
             @Doc(
                             "port to listen on; 0: 9600 for dev, 9601 placement, 9602 node, 9603"
-                                + " repair, 9604 gateway, 9605 console, 9606 projection, 9607"
-                                + " notifications, 9608 relay, or a free port if that one is in"
-                                + " use")
+                                    + " repair, 9604 gateway, 9605 console, 9606 projection, 9607"
+                                    + " notifications, 9608 relay, or a free port if that one is in"
+                                    + " use")
                     @Default("0")
                     @Range(min = 0, max = 65_535)
                     int port,
@@ -471,7 +470,7 @@ public record CyxConfig(
                     String endpoint,
             @Doc(
                             "traces sampled per million requests and repairs; only the settings of"
-                                + " gateways and repair agents apply")
+                                    + " gateways and repair agents apply")
                     @Default("1000")
                     @Range(min = 0, max = 1_000_000)
                     int perMillion) {}
@@ -481,7 +480,7 @@ public record CyxConfig(
             @Doc("directory for all cluster data") @Default("data") Path dataDir,
             @Doc(
                             "port of the first node; the others use consecutive ports; 0: choose"
-                                + " free ports on first start")
+                                    + " free ports on first start")
                     @Default("7101")
                     @Range(min = 0, max = 65_000)
                     int nodePort,
@@ -489,7 +488,7 @@ public record CyxConfig(
                     ByteSize nodeCapacity,
             @Doc(
                             "number of storage nodes, spread over the datacenters; can only be"
-                                + " increased once there is data. Class STANDARD needs at least 14")
+                                    + " increased once there is data. Class STANDARD needs at least 14")
                     @Default("14")
                     @Range(min = 6, max = 200)
                     int nodes,

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.cyxcloud.events.identity.AccessKeyRow;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.topic.Topics;
@@ -12,7 +11,6 @@ import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.OutOfHistoryException;
 import io.cyxcloud.server.console.core.EventFilter;
-
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;

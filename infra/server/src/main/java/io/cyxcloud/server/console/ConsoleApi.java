@@ -1,9 +1,7 @@
 package io.cyxcloud.server.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.cyxcloud.server.console.core.EventFilter;
-
 import java.util.Map;
 import java.util.Optional;
 

@@ -8,15 +8,13 @@ import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.topic.Topic;
-
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Reads committed records by timestamp, without a consumer group. Each call blocks and uses its own

@@ -3,7 +3,6 @@ package io.cyxcloud.server.console;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.object.ObjectBody.Inline;
@@ -22,11 +21,9 @@ import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.api.Metadata;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Renders buckets, objects, versions and shard locations as JSON. Reads are linearizable and

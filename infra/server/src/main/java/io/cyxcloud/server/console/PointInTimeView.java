@@ -3,7 +3,6 @@ package io.cyxcloud.server.console;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
@@ -14,7 +13,6 @@ import io.cyxcloud.placement.api.RetainedHistory;
 import io.cyxcloud.server.console.core.PastBuckets;
 import io.cyxcloud.server.status.StatusJson;
 import io.cyxcloud.server.status.core.NodesFold;
-
 import java.util.ArrayList;
 import java.util.List;
 

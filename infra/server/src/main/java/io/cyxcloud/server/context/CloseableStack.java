@@ -1,10 +1,9 @@
 package io.cyxcloud.server.context;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Closes resources in reverse order of registration. A failure to close one does not affect the

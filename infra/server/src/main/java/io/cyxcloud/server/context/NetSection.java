@@ -8,7 +8,6 @@ import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.ShardClientConfig;
 import io.cyxcloud.shardstore.client.TransportConfig;
 import io.cyxcloud.shardstore.client.TransportConfig.Locality;
-
 import java.io.IOException;
 import java.util.function.Supplier;
 

@@ -2,7 +2,6 @@ package io.cyxcloud.server.format;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.server.error.OperatorException;
-
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

@@ -3,14 +3,10 @@ package io.cyxcloud.server.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.Bytes;
-
-import org.jspecify.annotations.Nullable;
-
 import java.lang.reflect.RecordComponent;
 import java.time.Instant;
 import java.util.Collection;
@@ -18,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Renders a record of the log as one JSON object. Pure. */
 public final class EventJson {

@@ -1,7 +1,6 @@
 package io.cyxcloud.server.logcopy;
 
 import io.cyxcloud.events.file.DurableFiles;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

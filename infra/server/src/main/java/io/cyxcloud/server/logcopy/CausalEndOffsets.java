@@ -4,18 +4,16 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.server.broker.AdminFutures;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.logcopy.core.ExportOrder;
-
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 
 /**
  * Takes a causally consistent snapshot of the log's end offsets: the cause of every included record

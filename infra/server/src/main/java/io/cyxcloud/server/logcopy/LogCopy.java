@@ -2,17 +2,15 @@ package io.cyxcloud.server.logcopy;
 
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.server.logcopy.core.ExportManifest;
-
-import org.apache.kafka.clients.admin.Admin;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Maintains an export of the event log on a node's disk, in case the brokers and all other exports

@@ -6,12 +6,10 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.broker.AdminFutures;
 import io.cyxcloud.server.error.OperatorException;
-
+import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
-
-import java.util.Map;
 
 /**
  * Identifies the log that an export continues. A reconciliation replaces the derived topics, so
@@ -52,7 +50,7 @@ final class LogIdentity {
         if (!state.isIntact()) {
             throw new OperatorException(
                     "the log has lost records, and cannot be exported before 'cyxcloud log"
-                        + " reconcile' has run");
+                            + " reconcile' has run");
         }
         return state.generation() == 0 ? clusterId : clusterId + "." + state.generation();
     }

@@ -3,7 +3,6 @@ package io.cyxcloud.server.logcopy;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.json.Json;
@@ -11,7 +10,6 @@ import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.logcopy.core.ExportManifest;
 import io.cyxcloud.shardstore.hash.Blake3;
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -8,7 +8,6 @@ import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.request.RequestListener;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
-
 import java.util.concurrent.TimeUnit;
 
 /** Records a gateway's request metrics by operation, outcome and error code. */

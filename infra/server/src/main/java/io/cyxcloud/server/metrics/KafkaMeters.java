@@ -2,7 +2,6 @@ package io.cyxcloud.server.metrics;
 
 import java.lang.management.ManagementFactory;
 import java.util.function.DoubleBinaryOperator;
-
 import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;

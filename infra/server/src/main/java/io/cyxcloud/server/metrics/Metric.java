@@ -1,7 +1,6 @@
 package io.cyxcloud.server.metrics;
 
 import io.micrometer.core.instrument.Tags;
-
 import java.util.List;
 import java.util.Locale;
 

@@ -10,11 +10,9 @@ import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.server.ServerStats;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Records a storage node's shard operations and disk usage. */
 public final class NodeMeters implements OperationListener {

@@ -7,7 +7,6 @@ import io.cyxcloud.placement.server.PlacementService;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

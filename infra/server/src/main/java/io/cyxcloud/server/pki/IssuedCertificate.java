@@ -1,7 +1,6 @@
 package io.cyxcloud.server.pki;
 
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
-
 import java.math.BigInteger;
 import java.time.Instant;
 

@@ -1,7 +1,6 @@
 package io.cyxcloud.server.pki;
 
 import io.cyxcloud.events.file.DurableFiles;
-
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;

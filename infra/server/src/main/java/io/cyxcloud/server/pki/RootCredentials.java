@@ -2,7 +2,6 @@ package io.cyxcloud.server.pki;
 
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.server.error.OperatorException;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

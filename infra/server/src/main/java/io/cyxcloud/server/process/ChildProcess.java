@@ -1,9 +1,6 @@
 package io.cyxcloud.server.process;
 
 import io.cyxcloud.server.config.ConfigKey;
-
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs a role in a separate JVM with this process's class path. The child exits when it is closed

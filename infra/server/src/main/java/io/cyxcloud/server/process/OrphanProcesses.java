@@ -1,7 +1,6 @@
 package io.cyxcloud.server.process;
 
 import io.cyxcloud.server.error.OperatorException;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

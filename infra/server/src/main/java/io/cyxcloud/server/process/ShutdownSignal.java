@@ -1,9 +1,8 @@
 package io.cyxcloud.server.process;
 
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Blocks the main thread until shutdown is requested by SIGINT, SIGTERM or, in a child process, the

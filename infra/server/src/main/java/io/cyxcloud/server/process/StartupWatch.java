@@ -1,7 +1,6 @@
 package io.cyxcloud.server.process;
 
 import io.cyxcloud.server.error.OperatorException;
-
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;

@@ -1,9 +1,6 @@
 package io.cyxcloud.server.process;
 
 import io.cyxcloud.server.error.OperatorException;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Supervises child processes. It reports a child that exits unexpectedly and, if enabled, restarts

@@ -9,7 +9,6 @@ import io.cyxcloud.events.quarantine.QuarantineEvent.RecordsQuarantined;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.quarantine.core.Quarantine;
-
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ObjLongConsumer;
 

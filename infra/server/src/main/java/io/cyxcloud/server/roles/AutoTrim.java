@@ -4,13 +4,11 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.client.HistoryTrim;
 import io.cyxcloud.server.status.NodeSpaceReader;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@code placement.autoTrimPercent}. While the nodes are nearly full, it appends the

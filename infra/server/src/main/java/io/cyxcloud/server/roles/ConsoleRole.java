@@ -11,7 +11,6 @@ import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.metrics.ClusterMeters;
 import io.cyxcloud.server.pki.RootCredentials;
-
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;

@@ -7,7 +7,6 @@ import io.cyxcloud.server.config.sections.KeySection;
 import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.pki.RootCredentials;
-
 import java.io.IOException;
 import java.net.URI;
 

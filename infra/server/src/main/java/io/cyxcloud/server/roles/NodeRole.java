@@ -23,7 +23,6 @@ import io.cyxcloud.shardstore.node.StorageNodeLimits;
 import io.cyxcloud.shardstore.reconcile.MetadataInventory;
 import io.cyxcloud.shardstore.reconcile.ReconcileLimits;
 import io.cyxcloud.shardstore.reconcile.Reconciliation;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,6 @@ import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
-
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -1,7 +1,6 @@
 package io.cyxcloud.server.roles;
 
 import com.sun.management.OperatingSystemMXBean;
-
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.server.GroupConfig;
@@ -19,7 +18,6 @@ import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.metrics.PlacementMeters;
 import io.cyxcloud.server.quarantine.QuarantineScanner;
-
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 

@@ -7,7 +7,6 @@ import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.metrics.ProjectionMeters;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,6 @@ import io.cyxcloud.server.metrics.RelayMeters;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.relay.Relay;
 import io.cyxcloud.shardstore.relay.RelayLimits;
-
 import java.io.IOException;
 import java.util.Optional;
 

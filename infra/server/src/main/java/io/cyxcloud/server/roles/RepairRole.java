@@ -20,7 +20,6 @@ import io.cyxcloud.server.metrics.RepairMeters;
 import io.cyxcloud.server.wiring.InterruptedWrites;
 import io.cyxcloud.server.wiring.PlacedChunkDirectory;
 import io.cyxcloud.shardstore.client.ShardClient;
-
 import java.io.IOException;
 import java.util.Optional;
 

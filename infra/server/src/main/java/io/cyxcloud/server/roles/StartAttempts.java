@@ -4,14 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.server.process.StartupWatch;
-
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.util.Optional;
-import java.util.concurrent.Callable;
 
 /**
  * Starts a role, and retries when a request to the brokers times out. The clients' request timeouts

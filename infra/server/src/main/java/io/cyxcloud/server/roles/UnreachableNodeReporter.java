@@ -10,7 +10,6 @@ import io.cyxcloud.ingest.shards.WatchedTransport;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.shardstore.client.ShardClient;
-
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 

@@ -17,7 +17,6 @@ import io.cyxcloud.server.config.sections.KeySection;
 import io.cyxcloud.server.config.sections.TlsSection;
 import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

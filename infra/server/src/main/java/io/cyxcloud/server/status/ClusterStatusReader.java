@@ -30,15 +30,13 @@ import io.cyxcloud.server.status.core.NodesFold;
 import io.cyxcloud.server.status.core.RedundancySummary;
 import io.cyxcloud.server.status.core.RepairsFold;
 import io.cyxcloud.server.status.core.StoredTotals;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the status of a cluster from outside. Nodes and repairs are folded from the last minutes of

@@ -6,7 +6,6 @@ import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.server.status.core.NodeSpace;
-
 import java.util.HashMap;
 import java.util.Map;
 

@@ -3,7 +3,6 @@ package io.cyxcloud.server.status;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.query.ChunkCount;
@@ -12,7 +11,6 @@ import io.cyxcloud.server.status.core.HealthVerdict;
 import io.cyxcloud.server.status.core.NodeStatus;
 import io.cyxcloud.server.status.core.RedundancySummary;
 import io.cyxcloud.server.status.core.RepairInFlight;
-
 import java.util.List;
 import java.util.Locale;
 

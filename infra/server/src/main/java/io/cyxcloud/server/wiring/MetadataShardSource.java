@@ -5,10 +5,8 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.shardstore.reconcile.MetadataInventory;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the shards that the metadata service records for one node. Thread-safe.

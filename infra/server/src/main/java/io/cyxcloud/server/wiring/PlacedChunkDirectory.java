@@ -12,7 +12,6 @@ import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.placement.selection.core.PlacementChoice;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

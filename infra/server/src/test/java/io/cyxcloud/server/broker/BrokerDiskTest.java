@@ -3,7 +3,6 @@ package io.cyxcloud.server.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.integrity.Alert;
-
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -3,7 +3,6 @@ package io.cyxcloud.server.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.yammer.metrics.core.Histogram;
-
 import org.apache.kafka.network.metrics.RequestMetrics;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.junit.jupiter.api.Test;

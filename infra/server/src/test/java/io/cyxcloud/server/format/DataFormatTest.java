@@ -8,15 +8,13 @@ import io.cyxcloud.repair.RepairService;
 import io.cyxcloud.server.broker.BrokerServer;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.error.OperatorException;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class DataFormatTest {
     private static final Map<DataFormat, String> DATA =

@@ -8,17 +8,15 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.logcopy.ManifestChain.Link;
 import io.cyxcloud.server.logcopy.core.ExportManifest;
-
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a manifest chain in a directory, including damage and concurrent writers. */
 class ManifestChainTest {

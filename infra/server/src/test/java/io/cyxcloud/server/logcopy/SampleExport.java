@@ -5,7 +5,6 @@ import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.server.logcopy.ManifestChain.Link;
 import io.cyxcloud.server.logcopy.core.ExportManifest;
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,14 +14,12 @@ import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.LogRates;
 import io.cyxcloud.server.status.core.RedundancySummary;
 import io.cyxcloud.shardstore.node.ShardOperation;
-
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /**
  * Checks that dashboards and alerts use existing label values. {@code MetricsIT} checks that a real

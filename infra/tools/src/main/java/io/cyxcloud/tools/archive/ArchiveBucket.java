@@ -2,7 +2,6 @@ package io.cyxcloud.tools.archive;
 
 import io.cyxcloud.server.logcopy.Archive;
 import io.cyxcloud.tools.transfer.S3Bucket;
-
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Optional;

@@ -13,7 +13,6 @@ import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.tools.audit.core.Finding;
 import io.cyxcloud.tools.audit.core.StreamUse;
-
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;

@@ -1,15 +1,13 @@
 package io.cyxcloud.tools.audit;
 
 import io.cyxcloud.placement.api.NoSuchBucketException;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs audit tasks with bounded concurrency. The first failure stops the audit. A single thread

@@ -19,12 +19,10 @@ import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.tools.audit.core.StreamUse;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the streams that a bucket references: those of all object versions and of the parts of

@@ -10,7 +10,6 @@ import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.cyxcloud.tools.audit.core.StreamUse;
-
 import java.util.Optional;
 
 /** Queries the live cluster to recheck audit findings. Blocking and thread-safe. */

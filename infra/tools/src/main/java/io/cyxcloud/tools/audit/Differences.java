@@ -9,10 +9,8 @@ import io.cyxcloud.shardstore.reconcile.core.Difference.Uncounted;
 import io.cyxcloud.tools.audit.core.Finding;
 import io.cyxcloud.tools.audit.core.FindingKind;
 import io.cyxcloud.tools.audit.core.StreamUse;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Converts differences between a node's disks and metadata to audit findings. */
 final class Differences {

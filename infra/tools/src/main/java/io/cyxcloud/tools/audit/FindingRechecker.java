@@ -15,11 +15,9 @@ import io.cyxcloud.shardstore.reconcile.core.ShardPair;
 import io.cyxcloud.tools.audit.core.ChunkCheck;
 import io.cyxcloud.tools.audit.core.Finding;
 import io.cyxcloud.tools.audit.core.StreamUse;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rechecks a finding to filter out races: an acknowledgement may have been in flight, or an object

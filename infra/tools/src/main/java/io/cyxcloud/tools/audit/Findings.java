@@ -1,7 +1,6 @@
 package io.cyxcloud.tools.audit;
 
 import io.cyxcloud.tools.audit.core.Finding;
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -18,7 +18,6 @@ import io.cyxcloud.tools.audit.core.ChunkCheck;
 import io.cyxcloud.tools.audit.core.Finding;
 import io.cyxcloud.tools.audit.core.FindingKind;
 import io.cyxcloud.tools.audit.core.StreamUse;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -5,7 +5,8 @@ import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.json.EventJson;
-
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.connect.data.Schema;
@@ -13,9 +14,6 @@ import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.storage.Converter;
 import org.jspecify.annotations.Nullable;
-
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Kafka Connect converter that presents event log values to any sink as JSON text: one object per
@@ -33,7 +31,7 @@ public final class EventJsonConverter implements Converter {
         if (isKey) {
             throw new DataException(
                     "keys are raw bytes: set"
-                        + " key.converter=org.apache.kafka.connect.converters.ByteArrayConverter");
+                            + " key.converter=org.apache.kafka.connect.converters.ByteArrayConverter");
         }
     }
 

@@ -10,11 +10,9 @@ import io.cyxcloud.placement.integrity.EventAudit;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.json.EventJson;
-
-import org.apache.kafka.common.TopicPartition;
-
 import java.util.Map;
 import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
 
 /** Finds the bucket, identity and object events whose commands the log has lost. Blocking. */
 public final class LostChanges {

@@ -5,7 +5,6 @@ import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,6 @@ import io.cyxcloud.tools.salvage.core.FoundVersion;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.Transfers;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,6 @@ import io.cyxcloud.server.logcopy.ArchiveDirectory;
 import io.cyxcloud.server.logcopy.LogCopy;
 import io.cyxcloud.server.logcopy.ManifestChain;
 import io.cyxcloud.server.logcopy.core.ExportManifest;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

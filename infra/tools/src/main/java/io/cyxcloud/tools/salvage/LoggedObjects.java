@@ -15,7 +15,6 @@ import io.cyxcloud.server.logcopy.core.ExportManifest;
 import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
 import io.cyxcloud.tools.salvage.core.InlineObjectFold;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

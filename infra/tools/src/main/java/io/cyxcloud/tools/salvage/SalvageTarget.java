@@ -1,7 +1,6 @@
 package io.cyxcloud.tools.salvage;
 
 import io.cyxcloud.tools.salvage.core.FoundVersion;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;

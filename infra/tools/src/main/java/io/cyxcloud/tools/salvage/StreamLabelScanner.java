@@ -8,14 +8,12 @@ import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.read.LabelReader.LabelledChunk;
 import io.cyxcloud.tools.salvage.core.FoundStream;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the label of every stream on the disks. Only the label records a stream's erasure code, so

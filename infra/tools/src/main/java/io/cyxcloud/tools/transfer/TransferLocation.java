@@ -1,7 +1,6 @@
 package io.cyxcloud.tools.transfer;
 
 import io.cyxcloud.server.error.OperatorException;
-
 import java.nio.file.Path;
 
 /** A source or destination given on the command line: a local path or {@code s3://BUCKET/KEY}. */

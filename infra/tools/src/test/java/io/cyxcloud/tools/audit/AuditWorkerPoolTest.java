@@ -3,10 +3,9 @@ package io.cyxcloud.tools.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.CountDownLatch;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-
-import java.util.concurrent.CountDownLatch;
 
 /** Tests that a failed task cannot be mistaken for a clean audit. */
 class AuditWorkerPoolTest {

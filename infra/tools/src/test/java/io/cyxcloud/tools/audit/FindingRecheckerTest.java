@@ -26,10 +26,6 @@ import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.cyxcloud.tools.audit.core.Finding;
 import io.cyxcloud.tools.audit.core.FindingKind;
 import io.cyxcloud.tools.audit.core.StreamUse;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -38,6 +34,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 /** Tests the recheck of an earlier finding against the current cluster state. */
 class FindingRecheckerTest {

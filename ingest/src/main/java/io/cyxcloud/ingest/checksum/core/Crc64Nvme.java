@@ -1,9 +1,8 @@
 package io.cyxcloud.ingest.checksum.core;
 
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes CRC-64/NVME (polynomial 0xAD93D23594C93659, reflected, initial value and final XOR all

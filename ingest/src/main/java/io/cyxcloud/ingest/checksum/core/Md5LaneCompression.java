@@ -3,19 +3,17 @@ package io.cyxcloud.ingest.checksum.core;
 import static io.cyxcloud.ingest.checksum.core.Md5Compression.BLOCK_BYTES;
 import static io.cyxcloud.ingest.checksum.core.Md5Compression.STATE_WORDS;
 import static io.cyxcloud.ingest.checksum.core.Md5Compression.STEPS;
-
 import static jdk.incubator.vector.VectorOperators.AND;
 import static jdk.incubator.vector.VectorOperators.NOT;
 import static jdk.incubator.vector.VectorOperators.OR;
 import static jdk.incubator.vector.VectorOperators.ROL;
 import static jdk.incubator.vector.VectorOperators.XOR;
 
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 import jdk.incubator.vector.ByteVector;
 import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.VectorSpecies;
-
-import java.util.function.IntUnaryOperator;
-import java.util.stream.IntStream;
 
 /**
  * The MD5 compression function for one message per lane of an integer vector. Word w of every

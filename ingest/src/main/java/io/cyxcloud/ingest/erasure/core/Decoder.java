@@ -2,13 +2,10 @@ package io.cyxcloud.ingest.erasure.core;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-
 import io.cyxcloud.events.value.CodeFamily;
-
-import org.jspecify.annotations.Nullable;
-
 import java.lang.foreign.MemorySegment;
 import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reconstructs shards of a systematic code. The code family selects the source shards. The decode

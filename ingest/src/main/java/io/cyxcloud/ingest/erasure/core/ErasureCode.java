@@ -3,10 +3,8 @@ package io.cyxcloud.ingest.erasure.core;
 import io.cyxcloud.events.value.CodeFamily;
 import io.cyxcloud.events.value.LocalGroups;
 import io.cyxcloud.events.value.ReedSolomonFamily;
-
-import org.jspecify.annotations.Nullable;
-
 import java.lang.foreign.MemorySegment;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A systematic code over GF(2^8). Shards 0 to k - 1 are the data, and the others are computed from

@@ -1,11 +1,9 @@
 package io.cyxcloud.ingest.erasure.core;
 
 import io.cyxcloud.events.value.LocalGroups;
-
-import org.jspecify.annotations.Nullable;
-
 import java.lang.foreign.MemorySegment;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A maximally recoverable local reconstruction code LRC(2s,2,2) over GF(2^8), with s from 3 to 15.

@@ -1,12 +1,10 @@
 package io.cyxcloud.ingest.erasure.core;
 
 import io.cyxcloud.events.value.ReedSolomonFamily;
-
-import org.jspecify.annotations.Nullable;
-
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A systematic Reed-Solomon code with k data and m parity shards over GF(2^8). Any k shards

@@ -3,17 +3,15 @@ package io.cyxcloud.ingest.erasure.core;
 import static io.cyxcloud.ingest.erasure.core.WideTables.GROUP_BYTES;
 import static io.cyxcloud.ingest.erasure.core.WideTables.GROUP_COLUMNS;
 import static io.cyxcloud.ingest.erasure.core.WideTables.SINGLE_BYTES;
-
 import static jdk.incubator.vector.VectorOperators.LSHR;
 import static jdk.incubator.vector.VectorOperators.XOR;
-
-import jdk.incubator.vector.ByteVector;
-import jdk.incubator.vector.VectorShape;
-import jdk.incubator.vector.VectorSpecies;
 
 import java.lang.foreign.Arena;
 import java.lang.ref.Reference;
 import java.nio.ByteOrder;
+import jdk.incubator.vector.ByteVector;
+import jdk.incubator.vector.VectorShape;
+import jdk.incubator.vector.VectorSpecies;
 
 /**
  * A kernel that looks up six bits at a time in 64-byte vectors, using {@link WideTables}. RS(10,4)

@@ -3,13 +3,11 @@ package io.cyxcloud.ingest.checksum.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.testkit.Seeds;
-
-import org.junit.jupiter.api.Test;
-
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 class Crc64NvmeTest {
     private static final int[] LENGTHS = {

@@ -3,14 +3,12 @@ package io.cyxcloud.ingest.checksum.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.testkit.Seeds;
-
-import org.junit.jupiter.api.Test;
-
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 /** Verifies that scalar and vectorized hashing match the JDK's digests. */
 class Md5LanesTest {

@@ -3,7 +3,6 @@ package io.cyxcloud.placement.api;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.topic.Topic;
-
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 

@@ -3,11 +3,9 @@ package io.cyxcloud.placement.api;
 import io.cyxcloud.events.query.Expiry;
 import io.cyxcloud.events.state.MarkerRow;
 import io.cyxcloud.events.state.ObjectRow;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a version lookup: an object, a delete marker, or nothing.

@@ -2,13 +2,11 @@ package io.cyxcloud.placement.api;
 
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataResponse;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers a query to the owner of its partition, in this process or over the network. Calls block.

@@ -21,7 +21,6 @@ import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.client.routing.CommandExecutor;
 import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
-
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,6 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.selection.core.Placement;
 import io.cyxcloud.placement.selection.core.PlacementChoice;
-
 import java.time.Duration;
 
 /**

@@ -30,7 +30,6 @@ import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.placement.client.routing.CommandExecutor;
 import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
-
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;

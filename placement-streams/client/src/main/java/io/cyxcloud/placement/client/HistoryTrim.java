@@ -7,7 +7,6 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.client.routing.Deadline;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

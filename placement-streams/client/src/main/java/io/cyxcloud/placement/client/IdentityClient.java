@@ -19,7 +19,6 @@ import io.cyxcloud.placement.client.routing.CommandExecutor;
 import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.HttpRoute;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,6 @@ import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.client.routing.HttpRoute;
-
 import java.time.Duration;
 import java.util.List;
 

@@ -70,9 +70,6 @@ import io.cyxcloud.placement.client.routing.StaleReads;
 import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.listing.core.ListingPages;
 import io.cyxcloud.placement.listing.core.PageMerger;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,6 +80,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@link Metadata} by routing queries to partition owners and appending commands to the

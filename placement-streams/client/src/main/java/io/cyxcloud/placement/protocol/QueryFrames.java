@@ -2,7 +2,6 @@ package io.cyxcloud.placement.protocol;
 
 import io.cyxcloud.events.trace.TraceContext;
 import io.vertx.core.buffer.Buffer;
-
 import org.jspecify.annotations.Nullable;
 
 /**

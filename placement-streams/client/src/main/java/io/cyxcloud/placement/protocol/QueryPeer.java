@@ -1,14 +1,12 @@
 package io.cyxcloud.placement.protocol;
 
 import io.vertx.core.http.HttpConnection;
-
 import java.net.URI;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /** The identity of a connection's peer, taken from the URI SAN {@code cyx://ROLE/NAME}. */

@@ -2,9 +2,8 @@ package io.cyxcloud.placement.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
-
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
 
 class LogClockTest {
     private final AtomicLong localMs = new AtomicLong(1_000);

@@ -1,19 +1,16 @@
 package io.cyxcloud.placement.protocol;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cyxcloud.events.trace.TraceContext;
 import io.cyxcloud.testkit.Seeds;
 import io.vertx.core.buffer.Buffer;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 class QueryFramesTest {
     private static final int BYTES_MAX = 1_000;

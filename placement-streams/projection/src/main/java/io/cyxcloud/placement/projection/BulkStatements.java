@@ -2,7 +2,6 @@ package io.cyxcloud.placement.projection;
 
 import io.cyxcloud.placement.projection.core.Column;
 import io.cyxcloud.placement.projection.core.Table;
-
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;

@@ -1,7 +1,6 @@
 package io.cyxcloud.placement.projection;
 
 import io.cyxcloud.events.file.DurableFiles;
-
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,13 +3,6 @@ package io.cyxcloud.placement.projection;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.placement.projection.ProjectionPositions.Position;
-
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -19,6 +12,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Projects the event log into PostgreSQL tables. Each batch of records is written in one

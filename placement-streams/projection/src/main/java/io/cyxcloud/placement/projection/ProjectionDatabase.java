@@ -2,11 +2,6 @@ package io.cyxcloud.placement.projection;
 
 import io.cyxcloud.placement.projection.core.Table;
 import io.cyxcloud.placement.projection.core.Tables;
-
-import org.flywaydb.core.Flyway;
-import org.flywaydb.core.api.FlywayException;
-import org.flywaydb.core.api.exception.FlywayValidateException;
-
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -18,6 +13,9 @@ import java.sql.Statement;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.flywaydb.core.Flyway;
+import org.flywaydb.core.api.FlywayException;
+import org.flywaydb.core.api.exception.FlywayValidateException;
 
 /** Connects to, migrates and maintains the PostgreSQL database of the projection. */
 final class ProjectionDatabase {
@@ -91,8 +89,8 @@ final class ProjectionDatabase {
         } catch (FlywayValidateException e) {
             throw new ProjectionException(
                     "another version of CyxCloud created the tables, in a different format. No data"
-                        + " was changed. Point projection.jdbcUrl at an empty database or schema,"
-                        + " where the tables are rebuilt from the log",
+                            + " was changed. Point projection.jdbcUrl at an empty database or schema,"
+                            + " where the tables are rebuilt from the log",
                     e);
         } catch (FlywayException e) {
             for (Throwable cause = e; cause != null; cause = cause.getCause()) {

@@ -1,7 +1,5 @@
 package io.cyxcloud.placement.projection;
 
-import org.apache.kafka.common.TopicPartition;
-
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -9,6 +7,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Reads and updates the projection's offsets, which are stored in the same database as the
@@ -80,8 +79,8 @@ final class ProjectionPositions {
         try (PreparedStatement statement =
                 database.prepareStatement(
                         "update projection_positions set next_offset = ?, last_record_at ="
-                            + " coalesce(to_timestamp(? / 1000.0), last_record_at) where topic = ?"
-                            + " and log_partition = ? and next_offset = ?")) {
+                                + " coalesce(to_timestamp(? / 1000.0), last_record_at) where topic = ?"
+                                + " and log_partition = ? and next_offset = ?")) {
             for (Map.Entry<TopicPartition, OffsetAdvance> entry : steps.entrySet()) {
                 OffsetAdvance step = entry.getValue();
                 statement.setLong(1, step.to());

@@ -6,9 +6,6 @@ import io.cyxcloud.placement.projection.core.RowChange;
 import io.cyxcloud.placement.projection.core.RowChanges;
 import io.cyxcloud.placement.projection.core.Table;
 import io.cyxcloud.placement.projection.core.TableChanges;
-
-import org.jspecify.annotations.Nullable;
-
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -17,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the row changes of a batch with a few statements per table, regardless of the number of

@@ -1,13 +1,11 @@
 package io.cyxcloud.placement.projection;
 
 import io.cyxcloud.placement.projection.core.Column;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Collection;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Converts column values to elements of JDBC array parameters. */
 final class SqlArrayElements {

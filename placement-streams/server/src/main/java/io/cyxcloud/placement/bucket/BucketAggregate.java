@@ -15,7 +15,6 @@ import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.OutputTopic;
 import io.cyxcloud.placement.runtime.core.Decision;
 import io.cyxcloud.placement.store.Rows;
-
 import java.util.List;
 
 /** Connects {@link BucketDecider} to the bucket tables. Confined to the task's thread. */

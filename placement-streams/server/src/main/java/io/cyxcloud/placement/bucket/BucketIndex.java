@@ -6,15 +6,13 @@ import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-
-import org.apache.kafka.common.utils.Bytes;
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists and counts buckets, for the cluster or for one owner. An index by owner and a counter per

@@ -3,7 +3,6 @@ package io.cyxcloud.placement.bucket;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.placement.store.KeyBuilder;
 import io.cyxcloud.placement.store.StoreKeys;
-
 import org.apache.kafka.common.utils.Bytes;
 
 /**

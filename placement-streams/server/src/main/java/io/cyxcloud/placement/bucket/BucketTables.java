@@ -19,13 +19,11 @@ import io.cyxcloud.events.state.SettingRow;
 import io.cyxcloud.placement.bucket.core.BucketFold;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-
-import org.apache.kafka.common.utils.Bytes;
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /** Stores buckets and their configuration documents in {@link Rows}. */
 public final class BucketTables {

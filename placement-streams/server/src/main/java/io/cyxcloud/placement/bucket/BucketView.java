@@ -12,7 +12,6 @@ import io.cyxcloud.placement.runtime.PartitionDigester;
 import io.cyxcloud.placement.runtime.PartitionView;
 import io.cyxcloud.placement.store.DigestFilter;
 import io.cyxcloud.placement.store.Rows;
-
 import org.jspecify.annotations.Nullable;
 
 /**

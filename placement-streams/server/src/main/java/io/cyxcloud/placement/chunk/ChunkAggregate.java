@@ -24,14 +24,12 @@ import io.cyxcloud.placement.runtime.InputRecord;
 import io.cyxcloud.placement.runtime.OnDemandPunctuator;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.Output;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects {@link ChunkDecider} and {@link StreamFold} to the tables of one chunk partition.

@@ -5,7 +5,6 @@ import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.StreamPhase;
 import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.placement.store.DigestFilter;
-
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 

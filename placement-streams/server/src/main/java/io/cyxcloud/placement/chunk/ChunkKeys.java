@@ -3,12 +3,10 @@ package io.cyxcloud.placement.chunk;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.store.KeyBuilder;
-
-import org.apache.kafka.common.utils.Bytes;
-
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
+import org.apache.kafka.common.utils.Bytes;
 
 /**
  * Builds the keys of the chunk store; {@link StoreKeys} has the conventions. Sizes are in bytes.

@@ -19,11 +19,9 @@ import io.cyxcloud.placement.runtime.InputRecord;
 import io.cyxcloud.placement.runtime.Output;
 import io.cyxcloud.placement.runtime.OutputTopic;
 import io.cyxcloud.placement.runtime.SinkKey;
-
-import org.apache.kafka.common.header.Headers;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.header.Headers;
 
 /** Collects the records that a chunk partition emits in one step. Not thread-safe. */
 final class ChunkOutputs {

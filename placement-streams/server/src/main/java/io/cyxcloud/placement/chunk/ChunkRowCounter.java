@@ -4,11 +4,9 @@ import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.placement.chunk.core.ChunkTally;
 import io.cyxcloud.placement.chunk.core.UnavailableNodes;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
-
-import org.apache.kafka.common.utils.Bytes;
-
 import java.util.List;
 import java.util.function.Supplier;
+import org.apache.kafka.common.utils.Bytes;
 
 /**
  * Counts chunk rows by health. Each row is evaluated against the nodes that are unavailable when it

@@ -17,12 +17,10 @@ import io.cyxcloud.placement.runtime.PartitionDigester;
 import io.cyxcloud.placement.runtime.PartitionView;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Read access to a chunk partition. The applied offsets of placements and of shard events are

@@ -7,7 +7,6 @@ import io.cyxcloud.placement.chunk.core.ReferenceChecksum;
 import io.cyxcloud.placement.runtime.LogEvidence;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;

@@ -8,14 +8,12 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.chunk.core.StreamFold;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-
-import org.apache.kafka.common.utils.Bytes;
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies history trims to the streams of one chunk partition. A released stream waits in the due

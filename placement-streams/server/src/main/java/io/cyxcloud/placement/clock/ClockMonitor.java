@@ -10,7 +10,6 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.topology.ServedPartitions;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,13 +1,11 @@
 package io.cyxcloud.placement.endoffsets;
 
 import io.cyxcloud.placement.protocol.WakeupBatch;
-
-import org.apache.kafka.common.TopicPartition;
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The pending requests for end offsets. Callers that request the same partition while a fetch is in

@@ -4,11 +4,9 @@ import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.store.KeyBuilder;
-
-import org.apache.kafka.common.utils.Bytes;
-
 import java.nio.ByteBuffer;
 import java.util.UUID;
+import org.apache.kafka.common.utils.Bytes;
 
 /**
  * Builds the keys of the identity store; {@link StoreKeys} has the conventions. Sizes are in bytes.

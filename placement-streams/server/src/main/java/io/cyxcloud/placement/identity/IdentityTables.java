@@ -36,12 +36,10 @@ import io.cyxcloud.placement.identity.core.IdentityFold;
 import io.cyxcloud.placement.identity.core.IdentityState;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-
-import org.apache.kafka.common.utils.Bytes;
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores users, access key owners, policies, groups, roles and recent decisions in {@link Rows}.

@@ -3,7 +3,6 @@ package io.cyxcloud.placement.integrity;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.runtime.AggregateKind;
-
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -3,7 +3,11 @@ package io.cyxcloud.placement.integrity;
 import io.cyxcloud.events.log.StreamsClients;
 import io.cyxcloud.placement.runtime.LogEvidence;
 import io.cyxcloud.placement.runtime.SourceSeek;
-
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -16,12 +20,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
-
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.Future;
 
 /**
  * The Kafka clients of the metadata folds. A task can move its consumer, and producers detect

@@ -8,9 +8,6 @@ import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.placement.chunk.ChunkChangelog;
-
-import org.apache.kafka.common.TopicPartition;
-
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -18,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.LongStream;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Finds placements that the chunk store has folded but the log has lost. Unlike a command, a

@@ -11,11 +11,6 @@ import io.cyxcloud.placement.object.LifecycleScan.Step;
 import io.cyxcloud.placement.object.ObjectView;
 import io.cyxcloud.placement.runtime.NotServedException;
 import io.cyxcloud.placement.topology.ServedPartitions;
-
-import org.apache.kafka.streams.errors.InvalidStateStoreException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +20,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import org.apache.kafka.streams.errors.InvalidStateStoreException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Periodically scans the locally served object partitions for versions and uploads that lifecycle

@@ -17,15 +17,13 @@ import io.cyxcloud.placement.object.core.WritePreconditions;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-
-import org.apache.kafka.common.utils.Bytes;
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One scan over a partition's buckets that have a lifecycle configuration, in bounded steps while

@@ -34,12 +34,10 @@ import io.cyxcloud.placement.runtime.Output;
 import io.cyxcloud.placement.runtime.OutputTopic;
 import io.cyxcloud.placement.runtime.SinkKey;
 import io.cyxcloud.placement.runtime.core.Decision;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects {@link ObjectDecider} and {@link ObjectFold} to the tables of one object partition. It

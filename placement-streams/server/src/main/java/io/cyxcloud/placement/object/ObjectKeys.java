@@ -4,14 +4,12 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.store.KeyBuilder;
-
-import org.apache.kafka.common.utils.Bytes;
-
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.UUID;
+import org.apache.kafka.common.utils.Bytes;
 
 /**
  * Builds the keys of the object store; {@link StoreKeys} has the conventions. Sizes are in bytes.

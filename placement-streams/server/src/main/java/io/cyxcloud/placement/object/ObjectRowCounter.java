@@ -3,12 +3,10 @@ package io.cyxcloud.placement.object;
 import io.cyxcloud.events.query.ObjectCount;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
-
-import org.apache.kafka.common.utils.Bytes;
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /** Counts object rows per bucket. Key order delivers the rows grouped by bucket. */
 final class ObjectRowCounter implements CachedRowCounter.Tally<List<ObjectCount>> {

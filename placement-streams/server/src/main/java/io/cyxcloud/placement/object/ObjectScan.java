@@ -15,14 +15,12 @@ import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.listing.core.Listing.Item;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-
-import org.apache.kafka.common.utils.Bytes;
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Scans one partition for a page of a listing. Keys under a common prefix are skipped with a seek,

@@ -35,10 +35,6 @@ import io.cyxcloud.placement.object.core.KeyHistory;
 import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-
-import org.apache.kafka.common.utils.Bytes;
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +42,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /** Stores the objects, uploads, parts and bucket fences of one partition in {@link Rows}. */
 public final class ObjectTables {

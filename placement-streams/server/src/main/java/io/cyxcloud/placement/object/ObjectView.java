@@ -31,11 +31,9 @@ import io.cyxcloud.placement.runtime.PartitionHistory;
 import io.cyxcloud.placement.runtime.PartitionView;
 import io.cyxcloud.placement.store.DigestFilter;
 import io.cyxcloud.placement.store.Rows;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Read access to an object partition. Thread-safe. Reads throw {@link

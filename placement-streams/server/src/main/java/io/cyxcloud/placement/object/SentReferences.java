@@ -5,7 +5,6 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.placement.chunk.core.ReferenceChecksum;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -7,7 +7,6 @@ import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.store.Rows;
-
 import java.util.Collection;
 
 /**

@@ -15,11 +15,9 @@ import io.cyxcloud.placement.listing.core.Listing.Item;
 import io.cyxcloud.placement.listing.core.ListingPages;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-
-import org.apache.kafka.common.utils.Bytes;
-
 import java.util.Optional;
 import java.util.function.BiFunction;
+import org.apache.kafka.common.utils.Bytes;
 
 /** Computes where a version listing starts, and converts rows to listing entries. */
 final class VersionScan {

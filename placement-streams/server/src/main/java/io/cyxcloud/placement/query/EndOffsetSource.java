@@ -1,7 +1,6 @@
 package io.cyxcloud.placement.query;
 
 import io.cyxcloud.events.topic.Topic;
-
 import java.util.concurrent.CompletableFuture;
 
 /** Supplies the current end offsets of log partitions. Thread-safe. */

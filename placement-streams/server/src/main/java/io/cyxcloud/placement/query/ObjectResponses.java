@@ -22,7 +22,6 @@ import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.placement.listing.core.ListingPages;
 import io.cyxcloud.placement.object.ObjectView;
 import io.cyxcloud.placement.runtime.PartitionHistory;
-
 import java.util.List;
 
 /**

@@ -7,13 +7,11 @@ import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.trace.TraceContext;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.query.QueryListener.Outcome;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A route that reports each query to a listener. */
 public record ObservedRoute(MetadataRoute route, QueryListener listener) implements MetadataRoute {

@@ -10,11 +10,6 @@ import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.protocol.QueryProtocol;
 import io.cyxcloud.placement.protocol.WakeupBatch;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.Queue;
 import java.util.Set;
@@ -26,6 +21,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Executes queries on behalf of network threads, which must not block. Thread-safe.

@@ -61,10 +61,6 @@ import io.cyxcloud.placement.object.ObjectView;
 import io.cyxcloud.placement.query.ReadBarrier.WaitPolicy;
 import io.cyxcloud.placement.runtime.NotServedException;
 import io.cyxcloud.placement.topology.ServedPartitions;
-
-import org.apache.kafka.streams.errors.InvalidStateStoreException;
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -73,6 +69,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.apache.kafka.streams.errors.InvalidStateStoreException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes queries against the partitions that this process serves. Blocking and thread-safe.

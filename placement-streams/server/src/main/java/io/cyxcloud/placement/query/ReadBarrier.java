@@ -5,15 +5,13 @@ import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.placement.runtime.NotServedException;
 import io.cyxcloud.placement.runtime.OpenPartition;
-
-import org.apache.kafka.streams.errors.InvalidStateStoreException;
-
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.apache.kafka.streams.errors.InvalidStateStoreException;
 
 /**
  * Delays a read until a partition's fold has applied an offset, or the current end of its input.

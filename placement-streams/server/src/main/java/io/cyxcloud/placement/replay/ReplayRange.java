@@ -5,15 +5,13 @@ import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.placement.replay.ReplayEnd.AfterPositions;
 import io.cyxcloud.placement.replay.ReplayEnd.At;
 import io.cyxcloud.placement.replay.ReplayEnd.Now;
-
-import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
-import org.apache.kafka.common.TopicPartition;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
+import org.apache.kafka.common.TopicPartition;
 
 /** Determines which records of a table's topics a replay folds. */
 final class ReplayRange {

@@ -10,12 +10,10 @@ import io.cyxcloud.placement.runtime.SinkKey;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
 import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
-
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.streams.processor.api.Record;
-
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.streams.processor.api.Record;
 
 /**
  * Replays one partition outside Kafka Streams into the caller's store, using the same processor as

@@ -4,15 +4,13 @@ import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.PartitionDigest;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
-
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** The replayed partitions of one table, each with its own store. Not thread-safe. */
 final class ReplayedTable implements AutoCloseable {

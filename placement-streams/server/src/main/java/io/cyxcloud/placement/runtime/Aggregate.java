@@ -1,11 +1,9 @@
 package io.cyxcloud.placement.runtime;
 
 import io.cyxcloud.events.codec.RecordDecoder;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One open partition of an aggregate, as {@link FoldProcessor} drives it. An implementation

@@ -3,7 +3,6 @@ package io.cyxcloud.placement.runtime;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-
 import java.util.List;
 
 /** The aggregates of the placement service, with the store and the topics of each. */

@@ -1,11 +1,9 @@
 package io.cyxcloud.placement.runtime;
 
 import io.cyxcloud.events.value.CommandId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The effects of one input record or background step, which {@link FoldProcessor} applies.

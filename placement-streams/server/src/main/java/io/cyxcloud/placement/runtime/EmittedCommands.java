@@ -3,12 +3,10 @@ package io.cyxcloud.placement.runtime;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.utils.Bytes;
-
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Bytes;
 
 /**
  * Tracks which commands of a partition have their events in the log. Confined to the task's thread.

@@ -1,14 +1,12 @@
 package io.cyxcloud.placement.runtime;
 
 import io.cyxcloud.placement.store.Rows;
-
-import org.apache.kafka.streams.processor.PunctuationType;
-import org.apache.kafka.streams.processor.Punctuator;
-import org.apache.kafka.streams.processor.api.ProcessingContext;
-
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import org.apache.kafka.streams.processor.PunctuationType;
+import org.apache.kafka.streams.processor.Punctuator;
+import org.apache.kafka.streams.processor.api.ProcessingContext;
 
 /**
  * The services that {@link FoldProcessor} provides to an {@link Aggregate}. Confined to the task's

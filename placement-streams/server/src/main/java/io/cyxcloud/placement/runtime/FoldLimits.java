@@ -2,7 +2,6 @@ package io.cyxcloud.placement.runtime;
 
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
-
 import java.util.function.IntConsumer;
 
 /**

@@ -1,7 +1,9 @@
 package io.cyxcloud.placement.runtime;
 
 import io.cyxcloud.placement.store.Rows;
-
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
@@ -9,10 +11,6 @@ import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.processor.api.RecordMetadata;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.jspecify.annotations.Nullable;
-
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * The processor of every aggregate. For each record it checks the position, decodes, decides, folds

@@ -1,12 +1,11 @@
 package io.cyxcloud.placement.runtime;
 
+import java.time.Duration;
+import java.util.function.LongPredicate;
 import org.apache.kafka.streams.processor.Cancellable;
 import org.apache.kafka.streams.processor.PunctuationType;
 import org.apache.kafka.streams.processor.api.ProcessingContext;
 import org.jspecify.annotations.Nullable;
-
-import java.time.Duration;
-import java.util.function.LongPredicate;
 
 /**
  * A wall-clock punctuator that is scheduled only while it has work. This matters because Kafka

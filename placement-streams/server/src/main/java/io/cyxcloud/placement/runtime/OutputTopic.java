@@ -2,13 +2,11 @@ package io.cyxcloud.placement.runtime;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.topic.Topic;
-
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.streams.processor.api.Record;
-
-import java.util.ArrayList;
-import java.util.List;
 
 /** Encodes values as {@link Output}s for one topic. Timestamps are Unix ms. Thread-safe. */
 public final class OutputTopic<T> {

@@ -7,14 +7,12 @@ import io.cyxcloud.placement.store.DigestFilter;
 import io.cyxcloud.placement.store.DigestScan;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.RowsDigest;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes digests of an open partition's rows while the fold continues. The fold is blocked for

@@ -1,8 +1,7 @@
 package io.cyxcloud.placement.runtime;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies one record of a partition. A log that lost its tail has no record at this offset, or

@@ -2,10 +2,8 @@ package io.cyxcloud.placement.runtime;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.value.CommandId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A ring buffer of the replies to a partition's last {@link #COUNT_MAX} commands, indexed by

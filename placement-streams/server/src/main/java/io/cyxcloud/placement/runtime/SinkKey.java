@@ -1,14 +1,12 @@
 package io.cyxcloud.placement.runtime;
 
 import io.cyxcloud.events.topic.RecordKeys;
-
-import org.apache.kafka.common.serialization.Serializer;
-import org.apache.kafka.streams.processor.StreamPartitioner;
-
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.serialization.Serializer;
+import org.apache.kafka.streams.processor.StreamPartitioner;
 
 /**
  * The key and target partition of a record that is forwarded to a sink.

@@ -1,12 +1,10 @@
 package io.cyxcloud.placement.runtime;
 
 import io.cyxcloud.placement.store.Rows;
-
-import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ensures that a task continues the same log that its store was built from. Confined to the task's

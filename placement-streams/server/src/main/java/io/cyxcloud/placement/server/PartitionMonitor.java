@@ -2,13 +2,11 @@ package io.cyxcloud.placement.server;
 
 import io.cyxcloud.placement.clock.ClockMonitor;
 import io.cyxcloud.placement.runtime.NotServedException;
-
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /** Runs {@link EmptyOffsets} and {@link ClockMonitor} on one thread. Any thread may close it. */
 final class PartitionMonitor implements AutoCloseable {

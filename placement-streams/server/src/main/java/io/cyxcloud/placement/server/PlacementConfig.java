@@ -3,7 +3,6 @@ package io.cyxcloud.placement.server;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.store.BoundedRocksDb;
-
 import java.nio.file.Path;
 
 /**

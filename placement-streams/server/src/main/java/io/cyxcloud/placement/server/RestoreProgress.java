@@ -1,11 +1,10 @@
 package io.cyxcloud.placement.server;
 
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.streams.processor.StateRestoreListener;
-
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.streams.processor.StateRestoreListener;
 
 /** Tracks how far the state stores are restored from their changelogs. Thread-safe. */
 final class RestoreProgress implements StateRestoreListener {

@@ -7,16 +7,14 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.query.PartitionOwners;
 import io.cyxcloud.placement.topology.ServedPartitions;
-
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.streams.StreamsMetadata;
-
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.streams.StreamsMetadata;
 
 /**
  * Reports partition owners. This instance claims the partitions that it actually serves, not those

@@ -4,14 +4,12 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.StreamsClients;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.store.BoundedRocksDb;
-
-import org.apache.kafka.clients.consumer.ConsumerConfig;
-import org.apache.kafka.streams.StreamsConfig;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.streams.StreamsConfig;
 
 /**
  * Builds the Kafka Streams configuration.

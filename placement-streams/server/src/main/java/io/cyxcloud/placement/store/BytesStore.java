@@ -1,11 +1,10 @@
 package io.cyxcloud.placement.store;
 
+import java.util.List;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.jspecify.annotations.Nullable;
-
-import java.util.List;
 
 /**
  * A single-writer store whose remaining write methods are derived from {@code get} and {@code put}.

@@ -1,11 +1,10 @@
 package io.cyxcloud.placement.store;
 
-import org.apache.kafka.common.utils.Bytes;
-
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
+import org.apache.kafka.common.utils.Bytes;
 
 /**
  * Builds the key of a row from a table byte and fields, so that keys sort by their fields in order.

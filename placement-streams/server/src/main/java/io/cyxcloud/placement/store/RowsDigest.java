@@ -1,7 +1,6 @@
 package io.cyxcloud.placement.store;
 
 import io.cyxcloud.events.value.Bytes;
-
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,8 +1,7 @@
 package io.cyxcloud.placement.store;
 
-import org.apache.kafka.common.utils.Bytes;
-
 import java.util.Arrays;
+import org.apache.kafka.common.utils.Bytes;
 
 /**
  * Builds the keys of the rows that are not specific to one aggregate's tables, and key ranges. The

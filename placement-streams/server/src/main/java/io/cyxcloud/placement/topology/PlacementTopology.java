@@ -17,7 +17,7 @@ import io.cyxcloud.placement.runtime.SinkKey;
 import io.cyxcloud.placement.runtime.SourceSeek;
 import io.cyxcloud.placement.store.CoalescingStore;
 import io.cyxcloud.placement.store.Rows;
-
+import java.util.Map;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
@@ -27,8 +27,6 @@ import org.apache.kafka.streams.processor.api.ProcessorSupplier;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.StoreBuilder;
 import org.apache.kafka.streams.state.Stores;
-
-import java.util.Map;
 
 /**
  * The application {@code cyx-placement}: one sub-topology for each {@link AggregateKind}. They

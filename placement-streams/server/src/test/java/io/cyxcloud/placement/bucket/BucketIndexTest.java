@@ -11,14 +11,12 @@ import io.cyxcloud.placement.model.MapStore;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.testkit.Seeds;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 /** Compares bucket pages and counts with a model, and checks their cost in rows read. */
 class BucketIndexTest {

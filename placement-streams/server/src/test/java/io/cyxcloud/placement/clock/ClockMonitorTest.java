@@ -8,7 +8,6 @@ import io.cyxcloud.events.state.ClockRow;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.model.SimulatedPlacement;
 import io.cyxcloud.placement.object.core.Given;
-
 import org.junit.jupiter.api.Test;
 
 class ClockMonitorTest {

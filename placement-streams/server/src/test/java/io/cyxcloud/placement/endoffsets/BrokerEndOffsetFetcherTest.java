@@ -2,13 +2,6 @@ package io.cyxcloud.placement.endoffsets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.OffsetNotAvailableException;
-import org.apache.kafka.common.network.PlaintextChannelBuilder;
-import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -20,6 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.OffsetNotAvailableException;
+import org.apache.kafka.common.network.PlaintextChannelBuilder;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 class BrokerEndOffsetFetcherTest {
     private static final Duration SOON = Duration.ofSeconds(10);

@@ -19,12 +19,10 @@ import io.cyxcloud.placement.client.LifecycleDocument;
 import io.cyxcloud.placement.client.RoutedMetadata;
 import io.cyxcloud.placement.model.SimulatedPlacement;
 import io.cyxcloud.placement.object.core.Given;
-
-import org.junit.jupiter.api.Test;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Test;
 
 class LifecycleSweepTest {
     private static final int OBJECTS = 700; // more than one scan step returns

@@ -1,7 +1,6 @@
 package io.cyxcloud.placement.model;
 
 import static io.cyxcloud.placement.model.PipedTopology.CHUNK;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ChunkEvent;
@@ -20,15 +19,13 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.EmittedOffsets;
-
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.IntStream;
 
 /** Tests a drain from the admin command, through the chunk partitions' counts, to completion. */
 class DrainTopologyTest {

@@ -11,7 +11,6 @@ import io.cyxcloud.events.identity.IdentityCommand.SetAttachment;
 import io.cyxcloud.events.identity.IdentityCommand.SetInlinePolicy;
 import io.cyxcloud.events.identity.IdentityCommand.SetMembership;
 import io.cyxcloud.events.identity.InlinePolicy;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -23,14 +23,12 @@ import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.topology.ServedPartitions;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** History trims and abandoned streams, on the real processors with the default 7-day horizon. */
 final class HistoryTrimTest {

@@ -30,10 +30,6 @@ import io.cyxcloud.placement.store.KeyBuilder;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import io.cyxcloud.testkit.Seeds;
-
-import org.apache.kafka.common.utils.Bytes;
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,6 +38,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.utils.Bytes;
+import org.junit.jupiter.api.Test;
 
 /** Compares the identity tables with an in-memory model under random commands and retries. */
 class IdentityModelTest {

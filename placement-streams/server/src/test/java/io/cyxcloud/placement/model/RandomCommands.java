@@ -39,13 +39,11 @@ import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.object.core.Given;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Generates random commands for four keys of one bucket: inline and streamed commits, deletes,

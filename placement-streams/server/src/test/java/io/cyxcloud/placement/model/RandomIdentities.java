@@ -22,7 +22,6 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.object.core.Given;
-
 import java.util.Random;
 
 /** Generates random identity commands for a few users, keys, groups, roles and policies. */

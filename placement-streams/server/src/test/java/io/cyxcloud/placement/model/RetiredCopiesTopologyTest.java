@@ -1,7 +1,6 @@
 package io.cyxcloud.placement.model;
 
 import static io.cyxcloud.placement.model.PipedTopology.CHUNK;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
@@ -14,15 +13,13 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.placement.runtime.EmittedOffsets;
-
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.IntStream;
 
 /** Verifies that a shard copy is retired and deleted once another node holds a valid copy. */
 class RetiredCopiesTopologyTest {

@@ -29,7 +29,6 @@ import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.core.Decision;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.topology.ServedPartitions;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

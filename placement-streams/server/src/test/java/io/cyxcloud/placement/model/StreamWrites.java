@@ -12,7 +12,6 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.VersionId;
-
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;

@@ -2,7 +2,6 @@ package io.cyxcloud.placement.model;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.topic.Topic;
-
 import java.util.ArrayList;
 import java.util.List;
 

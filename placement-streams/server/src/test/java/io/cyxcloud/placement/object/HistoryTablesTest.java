@@ -1,8 +1,7 @@
 package io.cyxcloud.placement.object;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
@@ -18,11 +17,9 @@ import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.runtime.PartitionHistory;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.topology.ServedPartitions;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** Tests the retention and purging of superseded versions. */
 class HistoryTablesTest {

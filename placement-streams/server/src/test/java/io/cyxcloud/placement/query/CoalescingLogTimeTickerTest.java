@@ -2,11 +2,10 @@ package io.cyxcloud.placement.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 
 /** Tests that concurrent readers share one in-flight tick per partition. */
 class CoalescingLogTimeTickerTest {

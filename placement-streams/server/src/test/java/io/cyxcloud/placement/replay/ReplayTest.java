@@ -17,12 +17,10 @@ import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.runtime.core.Decision;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.testkit.Seeds;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 /** Verifies that every prefix of the log yields byte-identical rows, however it is replayed. */
 class ReplayTest {

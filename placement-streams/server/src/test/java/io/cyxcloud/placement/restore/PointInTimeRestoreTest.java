@@ -1,9 +1,8 @@
 package io.cyxcloud.placement.restore;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketCommand.SetBucketVersioning;
@@ -33,9 +32,6 @@ import io.cyxcloud.placement.restore.PointInTimeRestore.Progress;
 import io.cyxcloud.placement.restore.PointInTimeRestore.Step;
 import io.cyxcloud.placement.restore.core.RestoredVersions;
 import io.cyxcloud.testkit.Seeds;
-
-import org.junit.jupiter.api.Test;
-
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +41,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
+import org.junit.jupiter.api.Test;
 
 /** Verifies that a point-in-time restore reproduces the earlier state after arbitrary changes. */
 class PointInTimeRestoreTest {

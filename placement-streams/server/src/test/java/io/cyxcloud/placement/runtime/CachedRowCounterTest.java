@@ -5,15 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.placement.model.MapStore;
 import io.cyxcloud.placement.store.Rows;
-
-import org.apache.kafka.common.utils.Bytes;
-import org.junit.jupiter.api.Test;
-
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.utils.Bytes;
+import org.junit.jupiter.api.Test;
 
 class CachedRowCounterTest {
     private static final int ROWS = 2_345;

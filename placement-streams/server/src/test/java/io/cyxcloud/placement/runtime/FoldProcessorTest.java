@@ -13,12 +13,10 @@ import io.cyxcloud.placement.model.TopicLog;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class FoldProcessorTest {
     private static final FoldLimits LIMITS =

@@ -8,7 +8,6 @@ import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.object.core.Given;
-
 import org.junit.jupiter.api.Test;
 
 class ReplyCacheTest {

@@ -7,15 +7,13 @@ import io.cyxcloud.events.query.OwnedPartition;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.model.SimulatedPlacement;
-
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.streams.StreamsMetadata;
 import org.apache.kafka.streams.state.HostInfo;
 import org.junit.jupiter.api.Test;
-
-import java.time.Duration;
-import java.util.List;
-import java.util.Set;
 
 /** Tests which partition owners an instance reports. */
 class StreamsOwnersTest {

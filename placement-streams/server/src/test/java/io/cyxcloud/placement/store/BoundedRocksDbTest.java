@@ -2,15 +2,14 @@ package io.cyxcloud.placement.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-
-import java.nio.file.Path;
-import java.util.Map;
 
 class BoundedRocksDbTest {
     private static final long BUDGET_BYTES = 100L << 20;

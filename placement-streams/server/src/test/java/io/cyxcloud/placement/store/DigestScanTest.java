@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.placement.model.MapStore;
 import io.cyxcloud.testkit.Seeds;
-
+import java.nio.charset.StandardCharsets;
+import java.util.Random;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-
-import java.nio.charset.StandardCharsets;
-import java.util.Random;
 
 /**
  * Tests that a scan over a changing store yields the same digest as a single pass over the final

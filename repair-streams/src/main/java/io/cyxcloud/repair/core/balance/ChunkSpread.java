@@ -5,7 +5,6 @@ import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.repair.core.RepairCluster;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -3,7 +3,6 @@ package io.cyxcloud.repair.core.balance;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
-
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -4,7 +4,6 @@ import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.state.ShardMove;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
-
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.cyxcloud.repair.core.balance;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;

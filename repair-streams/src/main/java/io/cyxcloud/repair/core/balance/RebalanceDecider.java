@@ -8,7 +8,6 @@ import io.cyxcloud.repair.core.balance.RebalanceDecision.Move;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Reason;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Stay;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.StayReason;
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package io.cyxcloud.repair.core.pace;
 
 import io.cyxcloud.events.value.NodeId;
-
 import java.util.Map;
 
 /**

@@ -2,7 +2,6 @@ package io.cyxcloud.repair.core.pace;
 
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.NodeId;
-
 import java.util.HashMap;
 import java.util.Map;
 

@@ -9,10 +9,8 @@ import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 import io.cyxcloud.testkit.Seeds;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 class MoveRateLimiterTest {
     private static final NodeId NODE = new NodeId("n1");

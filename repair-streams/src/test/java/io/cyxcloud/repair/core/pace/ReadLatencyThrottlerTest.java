@@ -7,10 +7,8 @@ import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.testkit.Seeds;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 /**
  * Simulates nodes whose noisy read latency rises with the budget fraction that background work

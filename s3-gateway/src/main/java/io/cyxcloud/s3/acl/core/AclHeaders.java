@@ -5,15 +5,13 @@ import io.cyxcloud.events.object.Grant;
 import io.cyxcloud.events.object.Permission;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.S3Error;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Parses the ACL that a write requests through x-amz-acl and x-amz-grant-*. */
 public final class AclHeaders {

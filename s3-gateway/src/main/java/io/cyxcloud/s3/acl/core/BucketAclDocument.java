@@ -3,10 +3,8 @@ package io.cyxcloud.s3.acl.core;
 import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.s3.protocol.core.Owner;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a bucket ACL to and from its stored setting. Owner names are not stored; they are looked

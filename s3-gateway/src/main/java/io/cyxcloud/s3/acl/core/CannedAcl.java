@@ -3,7 +3,6 @@ package io.cyxcloud.s3.acl.core;
 import io.cyxcloud.events.object.Grant;
 import io.cyxcloud.events.object.Permission;
 import io.cyxcloud.s3.protocol.core.S3Error;
-
 import java.util.ArrayList;
 import java.util.List;
 

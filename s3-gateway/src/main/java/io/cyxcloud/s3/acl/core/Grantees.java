@@ -2,7 +2,6 @@ package io.cyxcloud.s3.acl.core;
 
 import io.cyxcloud.events.object.Grant;
 import io.cyxcloud.s3.protocol.core.S3Error;
-
 import java.util.regex.Pattern;
 
 /** Converts between the grantee names that clients send and the stored ones. */

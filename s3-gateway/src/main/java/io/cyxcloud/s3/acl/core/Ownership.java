@@ -3,10 +3,8 @@ package io.cyxcloud.s3.acl.core;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** S3 Object Ownership, which determines who owns a bucket's objects and whether ACLs apply. */
 public enum Ownership {

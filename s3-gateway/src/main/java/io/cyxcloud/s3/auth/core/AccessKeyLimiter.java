@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.auth.core;
 
 import io.cyxcloud.s3.protocol.core.S3Error;
-
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 

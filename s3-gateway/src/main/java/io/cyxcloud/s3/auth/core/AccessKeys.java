@@ -13,12 +13,10 @@ import io.cyxcloud.events.identity.IdentityLimits;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import io.cyxcloud.s3.policy.core.IdentityPolicyStore;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Access keys, owner names and policies, folded from the identity events in log order. The decider

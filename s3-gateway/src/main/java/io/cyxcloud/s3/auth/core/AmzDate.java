@@ -1,7 +1,5 @@
 package io.cyxcloud.s3.auth.core;
 
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -9,6 +7,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.time.format.ResolverStyle;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Parses and formats SigV4 timestamps: {@code yyyyMMdd'T'HHmmss'Z'}. */
 public final class AmzDate {

@@ -4,7 +4,6 @@ import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.UriCodec;
-
 import java.util.List;
 import java.util.stream.Collectors;
 

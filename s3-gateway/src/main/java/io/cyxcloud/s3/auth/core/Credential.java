@@ -2,7 +2,6 @@ package io.cyxcloud.s3.auth.core;
 
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import io.cyxcloud.s3.policy.core.Requester;
-
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,10 +3,8 @@ package io.cyxcloud.s3.auth.core;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.s3.protocol.core.Owner;
 import io.cyxcloud.s3.protocol.core.S3Error;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Looks up access keys. Implementations are thread-safe and do not block. */
 public interface Credentials {

@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.auth.core;
 
 import io.cyxcloud.s3.protocol.core.S3Error;
-
 import org.jspecify.annotations.Nullable;
 
 /** How the signature covers the body: the value of {@code x-amz-content-sha256}. */

@@ -2,7 +2,6 @@ package io.cyxcloud.s3.auth.core;
 
 import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.s3.protocol.core.S3Error;
-
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 

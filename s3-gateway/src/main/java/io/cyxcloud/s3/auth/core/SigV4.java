@@ -9,11 +9,9 @@ import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Error;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies AWS Signature Version 4, in the Authorization header and in presigned URLs.

@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.auth.core;
 
 import io.cyxcloud.s3.protocol.core.Hashes;
-
 import java.nio.charset.StandardCharsets;
 
 /**

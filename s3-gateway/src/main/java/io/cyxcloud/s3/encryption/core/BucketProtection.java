@@ -3,10 +3,8 @@ package io.cyxcloud.s3.encryption.core;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses a bucket's encryption and public access block configurations. Every object is encrypted
@@ -55,7 +53,7 @@ public final class BucketProtection {
             case "aws:kms:dsse" ->
                     throw S3Error.NOT_IMPLEMENTED.failure(
                             "Dual-layer encryption (aws:kms:dsse) is not implemented. Use"
-                                + " aws:kms.");
+                                    + " aws:kms.");
             case null, default -> throw S3Error.MALFORMED_XML.failure();
         };
     }

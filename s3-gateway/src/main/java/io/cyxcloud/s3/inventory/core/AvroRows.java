@@ -1,13 +1,12 @@
 package io.cyxcloud.s3.inventory.core;
 
+import java.util.List;
+import java.util.Set;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaBuilder;
 import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericRecord;
 import org.jspecify.annotations.Nullable;
-
-import java.util.List;
-import java.util.Set;
 
 /**
  * Converts inventory entries to Avro records. The columns match the CSV format; empty values become

@@ -3,13 +3,11 @@ package io.cyxcloud.s3.inventory.core;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The inventory configurations of a bucket, by id. */
 public record BucketInventories(SortedMap<String, StoredConfiguration> byId) {

@@ -2,11 +2,9 @@ package io.cyxcloud.s3.inventory.core;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.s3.protocol.core.UriCodec;
-
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

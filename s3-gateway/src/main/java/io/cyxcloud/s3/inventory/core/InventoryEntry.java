@@ -4,7 +4,6 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.query.ListedVersion;
 import io.cyxcloud.events.value.VersionName;
-
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,12 +6,10 @@ import io.cyxcloud.events.value.LockMode;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.s3.protocol.core.S3Error;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The optional columns of an inventory report, in S3's order. */
 enum InventoryField {

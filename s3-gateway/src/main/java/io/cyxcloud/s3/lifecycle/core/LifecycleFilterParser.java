@@ -4,13 +4,11 @@ import io.cyxcloud.events.bucket.LifecycleFilter;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.XmlChildren;
 import io.cyxcloud.s3.protocol.core.XmlElement;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Parses the Filter of a lifecycle rule: one condition, or several inside an And. */
 final class LifecycleFilterParser {

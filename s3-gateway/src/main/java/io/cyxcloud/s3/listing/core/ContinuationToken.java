@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.listing.core;
 
 import io.cyxcloud.s3.protocol.core.S3Error;
-
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

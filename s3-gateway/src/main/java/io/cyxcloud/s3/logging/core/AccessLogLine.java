@@ -2,7 +2,6 @@ package io.cyxcloud.s3.logging.core;
 
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.s3.protocol.core.UriCodec;
-
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

@@ -2,15 +2,13 @@ package io.cyxcloud.s3.logging.core;
 
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.s3.logging.core.LoggingTarget.KeyFormat;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The server access log of one bucket.

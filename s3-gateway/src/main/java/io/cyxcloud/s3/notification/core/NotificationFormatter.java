@@ -2,17 +2,14 @@ package io.cyxcloud.s3.notification.core;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-
 import io.cyxcloud.events.notification.EventType;
 import io.cyxcloud.events.notification.NotificationRule;
 import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.s3.protocol.core.UriCodec;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Formats notification configurations and event messages as S3 does. */
 public final class NotificationFormatter {

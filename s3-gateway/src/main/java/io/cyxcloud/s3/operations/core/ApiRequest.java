@@ -4,7 +4,6 @@ import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.Operation;
 import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.RequestHead;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -12,7 +12,6 @@ import static io.cyxcloud.s3.operations.core.CommonMembers.WRITE;
 import static io.cyxcloud.s3.operations.core.Members.NONE;
 
 import io.cyxcloud.s3.protocol.core.Operation;
-
 import java.util.List;
 
 /** The implemented operations on the service and on buckets. */

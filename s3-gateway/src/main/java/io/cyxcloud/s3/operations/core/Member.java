@@ -2,7 +2,6 @@ package io.cyxcloud.s3.operations.core;
 
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
-
 import java.util.List;
 
 /**

@@ -1,9 +1,6 @@
 package io.cyxcloud.s3.operations.core;
 
 import io.cyxcloud.s3.operations.core.Member.Support;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +9,7 @@ import java.util.SortedMap;
 import java.util.StringTokenizer;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members of a request by name. Immutable: each method returns an extended copy, in which a

@@ -15,7 +15,6 @@ import static io.cyxcloud.s3.operations.core.CommonMembers.WRITE;
 import static io.cyxcloud.s3.operations.core.Members.NONE;
 
 import io.cyxcloud.s3.protocol.core.Operation;
-
 import java.util.List;
 
 /** The implemented operations on objects and multipart uploads. */
@@ -77,7 +76,7 @@ final class ObjectApi {
                     """
                             .formatted(PROPERTIES, BUCKET_KEY, DIRECTIVES),
                     "Some clients repeat it. The value from CreateMultipartUpload applies, as in"
-                        + " S3.");
+                            + " S3.");
 
     private static final Members PART = REPEATED_PROPERTIES.and(OWNER).implemented(CUSTOMER_KEY);
 
@@ -170,11 +169,11 @@ final class ObjectApi {
                     implemented("PutObject", "PUT /b/k", Operation.PUT_OBJECT, PUT)
                             .remarks(
                                     "`If-None-Match` and `If-Match`, each with one ETag or `*`;"
-                                        + " SSE-S3, SSE-KMS, SSE-C"),
+                                            + " SSE-S3, SSE-KMS, SSE-C"),
                     implemented("POST Object", "POST /b", Operation.POST_OBJECT, POST)
                             .remarks(
                                     "signature version 4 or 2; fields are treated like the headers"
-                                        + " of PutObject"),
+                                            + " of PutObject"),
                     implemented(
                                     "CopyObject",
                                     "PUT /b/k x-amz-copy-source",
@@ -182,11 +181,11 @@ final class ObjectApi {
                                     COPY)
                             .remarks(
                                     "metadata and tags in the request apply only with the `REPLACE`"
-                                        + " directive, as in S3"),
+                                            + " directive, as in S3"),
                     implemented("GetObject", "GET /b/k", Operation.GET_OBJECT, GET)
                             .remarks(
                                     "ranges, `If-Range`, `partNumber`, `response-*`,"
-                                        + " `x-cyx-as-of`"),
+                                            + " `x-cyx-as-of`"),
                     implemented("HeadObject", "HEAD /b/k", Operation.HEAD_OBJECT, GET),
                     implemented("DeleteObject", "DELETE /b/k", Operation.DELETE_OBJECT, DELETE),
                     implemented(
@@ -201,7 +200,7 @@ final class ObjectApi {
                             READ.implemented(CUSTOMER_KEY)
                                     .implemented(
                                             "x-amz-object-attributes* x-amz-max-parts"
-                                                + " x-amz-part-number-marker")),
+                                                    + " x-amz-part-number-marker")),
                     implemented(
                             "GetObjectTagging", "GET /b/k?tagging", Operation.OBJECT_TAGGING, READ),
                     implemented(
@@ -268,7 +267,7 @@ final class ObjectApi {
                                     COMPLETE)
                             .remarks(
                                     "conditions as for PutObject; both checksum types; verifies"
-                                        + " `x-amz-mp-object-size`"),
+                                            + " `x-amz-mp-object-size`"),
                     implemented(
                             "AbortMultipartUpload",
                             "DELETE /b/k?uploadId={id}",

@@ -2,10 +2,8 @@ package io.cyxcloud.s3.operations.core;
 
 import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.RequestHead;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a request that select an operation. Immutable.

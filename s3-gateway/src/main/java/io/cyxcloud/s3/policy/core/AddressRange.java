@@ -1,8 +1,7 @@
 package io.cyxcloud.s3.policy.core;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** An IPv4 or IPv6 address range in CIDR notation. */
 final class AddressRange {

@@ -2,10 +2,8 @@ package io.cyxcloud.s3.policy.core;
 
 import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authorizes requests against one bucket's policy and ACLs.

@@ -3,7 +3,6 @@ package io.cyxcloud.s3.policy.core;
 import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.Permission;
 import io.cyxcloud.s3.acl.core.Ownership;
-
 import org.jspecify.annotations.Nullable;
 
 /**

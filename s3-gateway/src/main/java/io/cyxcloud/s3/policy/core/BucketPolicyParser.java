@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.policy.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

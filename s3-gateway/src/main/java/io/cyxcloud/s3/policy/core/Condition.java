@@ -1,9 +1,8 @@
 package io.cyxcloud.s3.policy.core;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One key of a condition block. It matches if any expected value matches or, for a negated

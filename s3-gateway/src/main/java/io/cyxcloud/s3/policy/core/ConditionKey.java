@@ -1,8 +1,7 @@
 package io.cyxcloud.s3.policy.core;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** The supported policy condition keys. Names are case-insensitive. */
 public enum ConditionKey {

@@ -3,7 +3,6 @@ package io.cyxcloud.s3.policy.core;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.RequestHead;
-
 import org.jspecify.annotations.Nullable;
 
 /**

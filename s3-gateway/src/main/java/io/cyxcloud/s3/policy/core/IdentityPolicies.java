@@ -1,10 +1,8 @@
 package io.cyxcloud.s3.policy.core;
 
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The combined policies of a user or role: inline, attached, and inherited from groups.

@@ -1,11 +1,10 @@
 package io.cyxcloud.s3.policy.core;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The principals of a statement: the wildcard, or users and roles identified by owner id. A name

@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.policy.core;
 
 import io.cyxcloud.events.object.Grant;
-
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.policy.core;
 
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
-
 import java.util.List;
 import java.util.function.Predicate;
 

@@ -1,9 +1,7 @@
 package io.cyxcloud.s3.policy.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
-
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -71,7 +69,7 @@ public record TrustPolicy(List<Statement> statements) {
         if (!ACTIONS.containsAll(actions)) {
             throw PolicyJson.malformed(
                     "A trust policy supports only the actions sts:AssumeRole and"
-                        + " sts:AssumeRoleWithWebIdentity");
+                            + " sts:AssumeRoleWithWebIdentity");
         }
         return new Statement(
                 PolicyJson.effect(node),

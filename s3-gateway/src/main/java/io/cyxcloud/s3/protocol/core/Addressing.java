@@ -1,10 +1,9 @@
 package io.cyxcloud.s3.protocol.core;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the bucket and key of a path-style or virtual-hosted-style request.

@@ -1,9 +1,8 @@
 package io.cyxcloud.s3.protocol.core;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes that a Range header selects (RFC 9110, 14.1.2). As in S3, an unparsable header, another

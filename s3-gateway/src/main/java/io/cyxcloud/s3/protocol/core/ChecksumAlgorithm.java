@@ -2,9 +2,6 @@ package io.cyxcloud.s3.protocol.core;
 
 import io.cyxcloud.events.object.ChecksumType;
 import io.cyxcloud.ingest.checksum.core.Crc64Nvme;
-
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Base64;
@@ -12,6 +9,7 @@ import java.util.Locale;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
+import org.jspecify.annotations.Nullable;
 
 /** The checksum algorithms that S3 supports for objects. */
 public enum ChecksumAlgorithm {

@@ -1,11 +1,9 @@
 package io.cyxcloud.s3.protocol.core;
 
 import io.cyxcloud.events.value.VersionName;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The object named by {@code x-amz-copy-source}: {@code [/]bucket/key[?versionId=...]}. A null

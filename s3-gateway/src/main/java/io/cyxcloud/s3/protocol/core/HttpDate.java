@@ -1,7 +1,5 @@
 package io.cyxcloud.s3.protocol.core;
 
-import org.jspecify.annotations.Nullable;
-
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -11,6 +9,7 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** HTTP dates (RFC 9110, 5.6.7). Writes IMF-fixdate and also parses the two obsolete formats. */
 public final class HttpDate {

@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.protocol.core;
 
 import io.cyxcloud.events.value.VersionName;
-
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 

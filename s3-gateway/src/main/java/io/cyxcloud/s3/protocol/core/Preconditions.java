@@ -1,8 +1,7 @@
 package io.cyxcloud.s3.protocol.core;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** Evaluates conditional requests (RFC 9110, 13) with S3's precedence rules. */
 public final class Preconditions {

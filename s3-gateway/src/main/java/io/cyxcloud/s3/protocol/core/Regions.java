@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.protocol.core;
 
 import io.cyxcloud.events.value.StorageClass;
-
 import java.util.List;
 import java.util.Map;
 

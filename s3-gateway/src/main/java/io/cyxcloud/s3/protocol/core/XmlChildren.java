@@ -1,9 +1,8 @@
 package io.cyxcloud.s3.protocol.core;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and validates the children of an XML element. Schema violations fail with MalformedXML. */
 public final class XmlChildren {

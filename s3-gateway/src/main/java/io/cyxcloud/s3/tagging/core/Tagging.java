@@ -5,7 +5,6 @@ import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
-
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;

@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.website.core;
 
 import io.cyxcloud.s3.protocol.core.UriCodec;
-
 import org.jspecify.annotations.Nullable;
 
 /**

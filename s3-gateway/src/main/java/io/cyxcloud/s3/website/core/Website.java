@@ -1,8 +1,7 @@
 package io.cyxcloud.s3.website.core;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A bucket's static website configuration.

@@ -13,11 +13,9 @@ import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.WrappedKey;
-
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-
-import java.util.UUID;
 
 class AccessKeysTest {
     private static final CommandId COMMAND = new CommandId(new UUID(0, 1));

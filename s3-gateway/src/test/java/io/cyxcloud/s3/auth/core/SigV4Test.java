@@ -9,12 +9,10 @@ import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 /** Verifies the examples from AWS's SigV4 documentation. */
 class SigV4Test {

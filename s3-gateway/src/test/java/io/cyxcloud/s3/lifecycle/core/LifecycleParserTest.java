@@ -10,18 +10,16 @@ import io.cyxcloud.events.bucket.LifecycleRule.AfterDays;
 import io.cyxcloud.events.bucket.TransitionMinimum;
 import io.cyxcloud.events.query.Expiry;
 import io.cyxcloud.s3.protocol.core.S3Exception;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LifecycleParserTest {
     private static final LifecycleParser PARSER = new LifecycleParser(() -> new UUID(1, 2));
@@ -46,7 +44,7 @@ class LifecycleParserTest {
                 "<Filter></Filter><Status>Disabled</Status><Expiration>"
                         + "<Date>2030-01-01T00:00:00.000Z</Date></Expiration>",
                 "<Filter><Prefix></Prefix></Filter><Status>Enabled</Status><Expiration>"
-                    + "<ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>",
+                        + "<ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>",
                 "<Filter><Tag><Key>k</Key><Value>v</Value></Tag></Filter><Status>Enabled</Status>"
                         + "<NoncurrentVersionExpiration><NoncurrentDays>2</NoncurrentDays>"
                         + "<NewerNoncurrentVersions>5</NewerNoncurrentVersions>"

@@ -9,13 +9,11 @@ import io.cyxcloud.events.object.Permission;
 import io.cyxcloud.s3.logging.core.LoggingTarget.KeyFormat;
 import io.cyxcloud.s3.protocol.core.Owner;
 import io.cyxcloud.s3.protocol.core.S3Exception;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 class BucketLogTest {
     private static final String ENABLED =

@@ -7,15 +7,13 @@ import io.cyxcloud.events.notification.EventType;
 import io.cyxcloud.events.notification.NotificationRule;
 import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.s3.protocol.core.S3Exception;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NotificationParserTest {
     private static final NotificationParser PARSER =

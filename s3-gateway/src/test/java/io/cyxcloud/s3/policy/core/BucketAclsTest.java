@@ -6,12 +6,10 @@ import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.Grant;
 import io.cyxcloud.events.object.Permission;
 import io.cyxcloud.s3.acl.core.Ownership;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 class BucketAclsTest {
     private static final String ALICE = "a".repeat(64);

@@ -3,17 +3,15 @@ package io.cyxcloud.s3.policy.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
-
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 
 /** Table-driven tests of bucket policy evaluation. */
 class BucketPolicyTest {

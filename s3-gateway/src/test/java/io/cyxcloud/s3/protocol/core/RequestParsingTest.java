@@ -15,18 +15,16 @@ import io.cyxcloud.s3.lock.core.LockParser;
 import io.cyxcloud.s3.operations.core.S3Api;
 import io.cyxcloud.s3.protocol.core.Addressing.Resource;
 import io.cyxcloud.s3.tagging.core.Tagging;
-
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestParsingTest {
     private static void assertRejected(S3Error error, ThrowingCallable call) {
@@ -244,9 +242,9 @@ class RequestParsingTest {
         XmlElement delete =
                 XmlElement.parse(
                         ("<?xml version='1.0'?><Delete"
-                             + " xmlns='http://s3.amazonaws.com/doc/2006-03-01/'><Object><Key>a&amp;b<!--"
-                             + " c --><![CDATA[<]]></Key></Object>"
-                             + "<Object><Key>ü</Key></Object><Quiet>true</Quiet></Delete>")
+                                        + " xmlns='http://s3.amazonaws.com/doc/2006-03-01/'><Object><Key>a&amp;b<!--"
+                                        + " c --><![CDATA[<]]></Key></Object>"
+                                        + "<Object><Key>ü</Key></Object><Quiet>true</Quiet></Delete>")
                                 .getBytes(StandardCharsets.UTF_8),
                         "Delete");
         assertThat(delete.all("Object").stream().map(o -> o.childText("Key")))

@@ -3,7 +3,6 @@ package io.cyxcloud.s3.protocol.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.s3.encryption.core.CustomerKey;
-
 import org.junit.jupiter.api.Test;
 
 class RequestTargetTest {

@@ -9,12 +9,9 @@ import io.cyxcloud.shardstore.protocol.PeerTls;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.netty.util.collection.LongObjectHashMap;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
-
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One connection to a node, over TCP or QUIC. Verifies the peer's identity, exchanges HELLO, sends

@@ -1,10 +1,8 @@
 package io.cyxcloud.shardstore.client;
 
 import io.cyxcloud.shardstore.protocol.FrameLane;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The transport underneath a {@link ClientLink}. Confined to the link's event loop. */
 interface LinkChannel {

@@ -7,7 +7,6 @@ import io.cyxcloud.shardstore.protocol.Frame;
 import io.cyxcloud.shardstore.protocol.FrameLane;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.netty.buffer.ByteBuf;
-
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.client;
 
 import io.cyxcloud.shardstore.client.TransportConfig.Locality;
-
 import java.util.concurrent.TimeUnit;
 
 /**

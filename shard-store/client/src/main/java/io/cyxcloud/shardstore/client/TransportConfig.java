@@ -3,7 +3,6 @@ package io.cyxcloud.shardstore.client;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.shardstore.protocol.DatagramSizes;
 import io.cyxcloud.shardstore.protocol.Frame;
-
 import java.util.function.Function;
 
 /**

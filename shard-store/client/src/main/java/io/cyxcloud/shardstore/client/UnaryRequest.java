@@ -4,11 +4,9 @@ import io.cyxcloud.shardstore.protocol.Frame;
 import io.cyxcloud.shardstore.protocol.FrameLane;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** A request without a payload: one request frame and one response frame. */
 final class UnaryRequest<A, T> extends Request<T> {

@@ -7,7 +7,6 @@ import static io.cyxcloud.shardstore.hash.Compression.CV_WORDS;
 import static io.cyxcloud.shardstore.hash.Compression.ROOT;
 
 import io.cyxcloud.events.value.Bytes;
-
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

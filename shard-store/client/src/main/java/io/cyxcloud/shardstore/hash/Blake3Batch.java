@@ -4,7 +4,6 @@ import static io.cyxcloud.shardstore.hash.Compression.CHUNK_BYTES;
 import static io.cyxcloud.shardstore.hash.Compression.CV_WORDS;
 
 import io.cyxcloud.events.value.Bytes;
-
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -1,9 +1,8 @@
 package io.cyxcloud.shardstore.hash;
 
-import org.jspecify.annotations.Nullable;
-
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 
 /** The scalar BLAKE3 compression function and the algorithm's constants. */
 final class Compression {

@@ -5,7 +5,6 @@ import static io.cyxcloud.shardstore.hash.LaneScratch.ALL;
 import static io.cyxcloud.shardstore.hash.LaneScratch.LE;
 import static io.cyxcloud.shardstore.hash.LaneScratch.S;
 import static io.cyxcloud.shardstore.hash.LaneScratch.VECTOR_BYTES;
-
 import static jdk.incubator.vector.VectorOperators.ROR;
 import static jdk.incubator.vector.VectorOperators.XOR;
 

@@ -5,14 +5,13 @@ import static io.cyxcloud.shardstore.hash.Compression.BLOCK_WORDS;
 import static io.cyxcloud.shardstore.hash.Compression.CHUNK_BYTES;
 import static io.cyxcloud.shardstore.hash.Compression.CV_WORDS;
 
-import jdk.incubator.vector.IntVector;
-import jdk.incubator.vector.VectorSpecies;
-
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.util.concurrent.ArrayBlockingQueue;
+import jdk.incubator.vector.IntVector;
+import jdk.incubator.vector.VectorSpecies;
 
 /**
  * Scratch memory for the SIMD hasher, off-heap so that vectors are aligned to cache lines:

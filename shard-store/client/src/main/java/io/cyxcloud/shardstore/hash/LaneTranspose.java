@@ -8,10 +8,9 @@ import static io.cyxcloud.shardstore.hash.LaneScratch.LE;
 import static io.cyxcloud.shardstore.hash.LaneScratch.S;
 import static io.cyxcloud.shardstore.hash.LaneScratch.VECTOR_BYTES;
 
-import jdk.incubator.vector.IntVector;
-
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import jdk.incubator.vector.IntVector;
 
 /**
  * Converts one block per lane into message vectors by transposing a square word matrix with one row

@@ -2,7 +2,6 @@ package io.cyxcloud.shardstore.protocol;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-
 import java.util.ArrayDeque;
 
 /**

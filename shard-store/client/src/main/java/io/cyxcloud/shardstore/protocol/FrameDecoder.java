@@ -3,10 +3,8 @@ package io.cyxcloud.shardstore.protocol;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes a connection's bytes into {@link Frame}s. DATA is forwarded in slices as it arrives, so

@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.protocol;
 
 import io.cyxcloud.events.trace.TraceContext;
-
 import org.jspecify.annotations.Nullable;
 
 /** Frame types with their wire codes and body size limits in bytes. Codes are never reused. */

@@ -2,7 +2,6 @@ package io.cyxcloud.shardstore.protocol;
 
 import io.cyxcloud.events.value.ShardId;
 import io.netty.buffer.ByteBuf;
-
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,9 @@
 package io.cyxcloud.shardstore.protocol;
 
-import org.jspecify.annotations.Nullable;
-
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
-
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
 
 /** The reason that a peer was rejected. */
 public enum PeerRejection {

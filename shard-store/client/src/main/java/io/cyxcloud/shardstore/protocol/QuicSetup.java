@@ -13,7 +13,6 @@ import io.netty.handler.codec.quic.QuicChannelOption;
 import io.netty.handler.codec.quic.QuicCodecBuilder;
 import io.netty.handler.codec.quic.QuicTransportParameters;
 import io.netty.handler.codec.quic.SegmentedDatagramPacketAllocator;
-
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 

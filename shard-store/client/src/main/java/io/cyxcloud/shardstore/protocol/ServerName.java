@@ -1,10 +1,8 @@
 package io.cyxcloud.shardstore.protocol;
 
 import io.cyxcloud.events.value.NodeId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The SNI names (RFC 6066) that a client sends in clear text so that a relay can route the

@@ -1,8 +1,7 @@
 package io.cyxcloud.shardstore.protocol;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /** Signals a failed shard request, with a {@link ShardFailure} that the caller can act on. */
 public final class ShardException extends RuntimeException {

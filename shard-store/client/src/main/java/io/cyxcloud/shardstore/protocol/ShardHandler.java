@@ -3,7 +3,6 @@ package io.cyxcloud.shardstore.protocol;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ShardId;
 import io.netty.buffer.ByteBuf;
-
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.protocol;
 
 import io.cyxcloud.events.value.ShardId;
-
 import java.util.List;
 
 /**

@@ -4,7 +4,6 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
-
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.UUID;

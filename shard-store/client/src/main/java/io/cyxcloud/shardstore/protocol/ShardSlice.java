@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.protocol;
 
 import io.netty.buffer.ByteBuf;
-
 import java.util.zip.CRC32C;
 
 /**

@@ -3,11 +3,9 @@ package io.cyxcloud.shardstore.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.shardstore.client.TransportConfig.Locality;
-
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import java.util.concurrent.TimeUnit;
 
 class TransportChoiceTest {
     /** A round trip of -1 ms means not yet measured. */

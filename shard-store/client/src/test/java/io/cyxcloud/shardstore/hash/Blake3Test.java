@@ -3,17 +3,14 @@ package io.cyxcloud.shardstore.hash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.Bytes;
-
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 
 /**
  * Checks the official test vectors in all three modes, on heap and direct buffers, streaming and

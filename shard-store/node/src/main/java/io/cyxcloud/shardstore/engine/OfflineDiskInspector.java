@@ -15,7 +15,6 @@ import io.cyxcloud.shardstore.engine.log.SegmentScan;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.netty.buffer.ByteBuf;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -5,7 +5,6 @@ import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
-
 import java.util.concurrent.CompletableFuture;
 
 /** Publishes to the event log, keying shard events by stream and heartbeats by node. */

@@ -2,7 +2,6 @@ package io.cyxcloud.shardstore.kafka;
 
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.NodeId;
-
 import java.util.function.Consumer;
 
 /** Lets a node observe the heartbeats published under its id. Thread-safe. */

@@ -2,7 +2,6 @@ package io.cyxcloud.shardstore.kafka;
 
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.node.Heartbeat;
-
 import java.util.concurrent.CompletableFuture;
 
 /**

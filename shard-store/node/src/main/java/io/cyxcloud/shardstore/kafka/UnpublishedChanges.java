@@ -2,7 +2,6 @@ package io.cyxcloud.shardstore.kafka;
 
 import io.cyxcloud.shardstore.engine.api.DurableChange;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
-
 import java.util.ArrayDeque;
 import java.util.Optional;
 

@@ -1,11 +1,10 @@
 package io.cyxcloud.shardstore.node;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.util.ArrayDeque;
-import java.util.Deque;
 
 /**
  * Closes registered resources once, in reverse order. A failure to close one resource does not

@@ -4,10 +4,6 @@ import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
 import io.cyxcloud.shardstore.kafka.HeartbeatSource;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Detects another process that runs under the same node id, with either a copied data directory or
@@ -94,8 +92,8 @@ final class DuplicateNodeMonitor implements AutoCloseable {
 
     private static String message(NodeId node, Incarnation duplicate) {
         return ("node %s is already running at %s: one process has a copied data directory or a"
-                    + " wrong id. Stop one of them; a copied directory cannot be used alongside the"
-                    + " original.")
+                        + " wrong id. Stop one of them; a copied directory cannot be used alongside the"
+                        + " original.")
                 .formatted(node, duplicate.endpoint());
     }
 

@@ -2,7 +2,6 @@ package io.cyxcloud.shardstore.node;
 
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.NodeEndpoint;
-
 import java.util.Comparator;
 import java.util.List;
 

@@ -12,7 +12,6 @@ import io.cyxcloud.shardstore.protocol.ShardRange;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
-
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 

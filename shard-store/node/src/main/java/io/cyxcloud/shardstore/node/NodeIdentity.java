@@ -3,10 +3,6 @@ package io.cyxcloud.shardstore.node;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Manages the file that records a data directory's node id and a random disk id. Without this

@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.node;
 
 import io.cyxcloud.shardstore.protocol.ShardFailure;
-
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,7 +4,6 @@ import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.shardstore.relay.RelayedEndpoint;
 import io.cyxcloud.shardstore.server.ServerStats;
 import io.cyxcloud.shardstore.server.ShardServer;
-
 import java.util.Optional;
 
 /** The shard server of a node that accepts no direct connections and is reached through a relay. */

@@ -6,7 +6,6 @@ import io.cyxcloud.shardstore.protocol.ShardHandler;
 import io.cyxcloud.shardstore.relay.RelayedEndpoint;
 import io.cyxcloud.shardstore.server.ServerStats;
 import io.cyxcloud.shardstore.server.ShardServer;
-
 import java.io.IOException;
 import java.util.Optional;
 

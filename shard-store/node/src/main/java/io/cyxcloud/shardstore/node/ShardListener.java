@@ -3,7 +3,6 @@ package io.cyxcloud.shardstore.node;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.shardstore.protocol.ShardHandler;
 import io.cyxcloud.shardstore.server.ServerStats;
-
 import java.io.IOException;
 import java.util.Optional;
 

@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.node;
 
 import io.cyxcloud.events.value.ShardId;
-
 import java.util.Comparator;
 
 /**

@@ -5,7 +5,6 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
-
 import java.nio.file.Path;
 import java.util.List;
 

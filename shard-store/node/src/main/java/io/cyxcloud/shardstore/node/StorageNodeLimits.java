@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.node;
 
 import io.cyxcloud.shardstore.server.ServerLimits;
-
 import java.time.Duration;
 
 /**

@@ -4,7 +4,6 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import io.cyxcloud.shardstore.protocol.ShardStat;
-
 import java.util.Optional;
 
 /**

@@ -19,16 +19,14 @@ import io.cyxcloud.shardstore.reconcile.core.Difference.SizeMismatch;
 import io.cyxcloud.shardstore.reconcile.core.Difference.Uncounted;
 import io.cyxcloud.shardstore.reconcile.core.PairedInventories;
 import io.cyxcloud.shardstore.reconcile.core.ShardPair;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compares a node's inventory with the metadata once. Each difference is rechecked, metadata first

@@ -2,15 +2,13 @@ package io.cyxcloud.shardstore.reconcile;
 
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Periodically reconciles a node's inventory with the metadata on a dedicated thread, starting some
@@ -86,7 +84,7 @@ public final class Reconciliation implements AutoCloseable {
         } catch (ForeignLogException e) {
             LOG.error(
                     "node {}: {}; not publishing them. Check that the node is using its own"
-                        + " cluster's event log",
+                            + " cluster's event log",
                     self,
                     e.getMessage());
         } catch (RuntimeException e) {

@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.relay;
 
 import io.netty.channel.Channel;
-
 import java.util.LinkedHashSet;
 import java.util.concurrent.TimeUnit;
 

@@ -4,7 +4,6 @@ import io.cyxcloud.events.value.NodeId;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
-
 import java.security.SecureRandom;
 import java.util.Map;
 import java.util.Optional;

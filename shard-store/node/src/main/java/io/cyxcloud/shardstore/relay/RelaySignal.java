@@ -2,7 +2,6 @@ package io.cyxcloud.shardstore.relay;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-
 import java.util.Arrays;
 import java.util.Optional;
 

@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.relay;
 
 import io.netty.buffer.ByteBuf;
-
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 

@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.server;
 
 import io.cyxcloud.shardstore.protocol.ShardFailure;
-
 import org.jspecify.annotations.Nullable;
 
 /** Admits requests against both the connection's and the node's budget. Thread-safe. */

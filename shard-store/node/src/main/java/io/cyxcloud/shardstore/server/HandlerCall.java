@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.server;
 
 import io.netty.util.concurrent.EventExecutor;
-
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;

@@ -11,15 +11,12 @@ import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.ScheduledFuture;
-
+import java.security.cert.X509Certificate;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.security.cert.X509Certificate;
-import java.util.concurrent.TimeUnit;
-
-import javax.net.ssl.SSLEngine;
 
 /** Waits for a QUIC handshake and then identifies the peer. Runs on the connection's event loop. */
 final class QuicHandshake extends ChannelInboundHandlerAdapter {

@@ -15,7 +15,6 @@ import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicChannelOption;
 import io.netty.handler.codec.quic.QuicServerCodecBuilder;
 import io.netty.handler.codec.quic.QuicStreamChannel;
-
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 

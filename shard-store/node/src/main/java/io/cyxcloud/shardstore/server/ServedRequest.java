@@ -5,7 +5,6 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.protocol.DataPump;
 import io.netty.buffer.ByteBuf;
-
 import org.jspecify.annotations.Nullable;
 
 /** One in-flight request on the server. Confined to the connection's event loop. */

@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.server;
 
 import io.cyxcloud.shardstore.protocol.PeerRejection;
-
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;

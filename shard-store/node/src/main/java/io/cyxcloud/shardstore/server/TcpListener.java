@@ -15,7 +15,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.ssl.SslHandler;
-
 import java.net.InetSocketAddress;
 
 /** Serves TLS over TCP, on accepted connections and on callback connections to a relay. */

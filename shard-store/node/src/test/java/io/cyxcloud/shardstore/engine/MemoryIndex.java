@@ -6,7 +6,6 @@ import io.cyxcloud.shardstore.engine.index.IndexSource;
 import io.cyxcloud.shardstore.engine.index.ShardIndex;
 import io.cyxcloud.shardstore.engine.log.IndexEntry;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

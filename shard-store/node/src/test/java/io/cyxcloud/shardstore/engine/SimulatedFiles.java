@@ -4,7 +4,6 @@ import io.cyxcloud.shardstore.engine.log.LogPoint;
 import io.cyxcloud.shardstore.engine.log.RecordCodec;
 import io.cyxcloud.shardstore.engine.log.SegmentFile;
 import io.cyxcloud.shardstore.engine.log.SegmentFiles;
-
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -5,7 +5,6 @@ import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.shardstore.kafka.HeartbeatSource;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
-
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -3,7 +3,6 @@ package io.cyxcloud.shardstore.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.shardstore.protocol.ShardFailure;
-
 import org.junit.jupiter.api.Test;
 
 /**

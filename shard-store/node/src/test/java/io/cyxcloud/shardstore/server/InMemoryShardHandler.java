@@ -16,7 +16,6 @@ import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
-
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

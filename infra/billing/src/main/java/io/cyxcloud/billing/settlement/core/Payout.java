@@ -8,13 +8,11 @@ import io.cyxcloud.events.settlement.SettlementEvent.PayoutPlanned;
 import io.cyxcloud.events.settlement.SignedPayment;
 import io.cyxcloud.events.settlement.Transfer;
 import io.cyxcloud.events.usage.Day;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one day's payout, folded from the journal. A batch has at most one payment that can

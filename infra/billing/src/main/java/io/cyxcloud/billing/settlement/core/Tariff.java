@@ -4,7 +4,6 @@ import io.cyxcloud.billing.usage.core.UsageStatement;
 import io.cyxcloud.events.settlement.Transfer;
 import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.AccountUsage;
-
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;

@@ -1,9 +1,7 @@
 package io.cyxcloud.billing.settlement.solana;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.cyxcloud.events.json.Json;
-
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

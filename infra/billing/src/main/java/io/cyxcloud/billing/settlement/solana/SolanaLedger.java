@@ -1,19 +1,11 @@
 package io.cyxcloud.billing.settlement.solana;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.cyxcloud.billing.settlement.PaymentLedger;
 import io.cyxcloud.events.settlement.SignedPayment;
 import io.cyxcloud.events.settlement.Transfer;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.server.error.OperatorException;
-
-import software.sava.core.accounts.PublicKey;
-import software.sava.core.accounts.Signer;
-import software.sava.core.accounts.meta.AccountMeta;
-import software.sava.core.tx.Instruction;
-import software.sava.core.tx.Transaction;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -24,6 +16,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import software.sava.core.accounts.PublicKey;
+import software.sava.core.accounts.Signer;
+import software.sava.core.accounts.meta.AccountMeta;
+import software.sava.core.tx.Instruction;
+import software.sava.core.tx.Transaction;
 
 /**
  * Pays in lamports, with one transaction per batch that holds a transfer for each wallet and a

@@ -1,7 +1,6 @@
 package io.cyxcloud.billing.settlement.solana;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import java.io.IOException;
 import java.util.List;
 

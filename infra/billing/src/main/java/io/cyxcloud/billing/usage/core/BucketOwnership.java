@@ -4,7 +4,6 @@ import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
 import io.cyxcloud.events.value.BucketId;
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -10,7 +10,6 @@ import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.UploadId;
-
 import java.nio.ByteBuffer;
 
 /**

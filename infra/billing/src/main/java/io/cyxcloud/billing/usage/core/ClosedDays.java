@@ -6,7 +6,6 @@ import io.cyxcloud.events.usage.UsageEvent;
 import io.cyxcloud.events.usage.UsageEvent.DayClosed;
 import io.cyxcloud.events.usage.UsageEvent.UsageRecorded;
 import io.cyxcloud.events.value.CommandId;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -4,7 +4,6 @@ import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.placement.membership.core.NodeFold;
-
 import java.util.HashMap;
 import java.util.Map;
 

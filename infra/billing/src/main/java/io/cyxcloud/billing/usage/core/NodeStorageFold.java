@@ -9,7 +9,6 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
-
 import java.nio.ByteBuffer;
 
 /**

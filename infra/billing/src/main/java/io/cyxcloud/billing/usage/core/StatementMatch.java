@@ -1,7 +1,6 @@
 package io.cyxcloud.billing.usage.core;
 
 import io.cyxcloud.events.usage.AccountUsage;
-
 import java.util.List;
 
 /** How closely a recomputed statement matches the recorded one. */

@@ -9,7 +9,6 @@ import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.NodeId;
-
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.cyxcloud.billing.usage.core;
 
 import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.Day;
-
 import java.util.List;
 
 /**

@@ -8,11 +8,9 @@ import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.events.usage.UsageEvent.DayClosed;
 import io.cyxcloud.events.usage.UsageEvent.UsageRecorded;
 import io.cyxcloud.events.value.CommandId;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.Test;
 
 class ClosedDaysTest {
     private static final Day DAY = new Day("2026-12-21");

@@ -38,7 +38,6 @@ import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
-
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,7 +3,6 @@ package io.cyxcloud.server.config.sections;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
-
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,6 @@ package io.cyxcloud.server.config.sections;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,10 +1,8 @@
 package io.cyxcloud.server.console.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-
 import java.util.Set;
 import java.util.stream.Collectors;
 

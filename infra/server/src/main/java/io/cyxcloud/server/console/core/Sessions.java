@@ -1,7 +1,6 @@
 package io.cyxcloud.server.console.core;
 
 import io.cyxcloud.events.memory.BoundedMaps;
-
 import java.util.Map;
 import java.util.Optional;
 

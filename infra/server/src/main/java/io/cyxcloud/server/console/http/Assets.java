@@ -3,7 +3,6 @@ package io.cyxcloud.server.console.http;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Router;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

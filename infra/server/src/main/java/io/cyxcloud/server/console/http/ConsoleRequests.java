@@ -2,7 +2,6 @@ package io.cyxcloud.server.console.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.server.console.ConsoleApi;
@@ -18,10 +17,6 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -31,6 +26,8 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The console's routes. Assets and sign-in are handled on the event loop, and API queries on a

@@ -3,7 +3,6 @@ package io.cyxcloud.server.console.http;
 import io.cyxcloud.server.console.EventBroadcaster;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerResponse;
-
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 

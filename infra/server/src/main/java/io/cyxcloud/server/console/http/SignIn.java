@@ -1,13 +1,11 @@
 package io.cyxcloud.server.console.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.server.console.core.ConsoleAccessLevel;
 import io.cyxcloud.server.console.core.Sessions;
 import io.cyxcloud.server.console.core.SignInLimiter;
 import io.cyxcloud.server.pki.RootCredentials;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

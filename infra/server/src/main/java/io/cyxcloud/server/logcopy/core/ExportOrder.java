@@ -3,7 +3,6 @@ package io.cyxcloud.server.logcopy.core;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topic.TopicRetention;
 import io.cyxcloud.events.topic.Topics;
-
 import java.util.ArrayList;
 import java.util.List;
 

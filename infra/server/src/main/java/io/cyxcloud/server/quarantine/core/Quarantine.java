@@ -9,9 +9,6 @@ import io.cyxcloud.events.quarantine.QuarantineEvent.QuarantineAcknowledged;
 import io.cyxcloud.events.quarantine.QuarantineEvent.RecordsQuarantined;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fold of {@code cyx.quarantine}. Its size depends on the number of partitions, not on the

@@ -2,10 +2,8 @@ package io.cyxcloud.server.status.core;
 
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.value.ClusterMap;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot of the cluster's state, from its log and metadata.

@@ -4,7 +4,6 @@ import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.ClusterMap;
-
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,6 @@ package io.cyxcloud.server.status.core;
 
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.NodeInfo;
-
 import org.jspecify.annotations.Nullable;
 
 /**

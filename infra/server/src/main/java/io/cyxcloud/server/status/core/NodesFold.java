@@ -4,7 +4,6 @@ import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

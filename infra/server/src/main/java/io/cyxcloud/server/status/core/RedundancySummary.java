@@ -1,7 +1,6 @@
 package io.cyxcloud.server.status.core;
 
 import io.cyxcloud.events.query.ChunkCount;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.cyxcloud.server.status.core;
 
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
-
 import java.util.List;
 
 /**

@@ -9,7 +9,6 @@ import io.cyxcloud.events.quarantine.QuarantineEvent.NewerRecordPassed;
 import io.cyxcloud.events.quarantine.QuarantineEvent.QuarantineAcknowledged;
 import io.cyxcloud.events.quarantine.QuarantineEvent.RecordsQuarantined;
 import io.cyxcloud.events.topic.Topics;
-
 import org.junit.jupiter.api.Test;
 
 class QuarantineTest {

@@ -9,10 +9,8 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.placement.membership.core.MembershipDecider;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 final class NodeSpaceTest {
     @Test

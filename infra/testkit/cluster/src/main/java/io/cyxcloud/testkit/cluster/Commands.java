@@ -3,11 +3,9 @@ package io.cyxcloud.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.cli.CyxCloud;
-
-import picocli.CommandLine;
-
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import picocli.CommandLine;
 
 /** Runs {@code cyxcloud} commands in this process. */
 public final class Commands {

@@ -2,10 +2,8 @@ package io.cyxcloud.testkit.cluster;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-
 import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
 import io.opentelemetry.proto.trace.v1.Span;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,9 +1,8 @@
 package io.cyxcloud.testkit.cluster;
 
+import java.util.concurrent.CompletableFuture;
 import software.amazon.awssdk.http.async.AsyncExecuteRequest;
 import software.amazon.awssdk.http.async.SdkAsyncHttpClient;
-
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Wraps the AWS SDK's HTTP client for tests that do not retry. After an error response, the SDK

@@ -1,10 +1,9 @@
 package io.cyxcloud.testkit.cluster;
 
+import java.nio.file.Path;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
-
-import java.nio.file.Path;
 
 /**
  * A JUnit extension that resolves {@link TestBroker} parameters to one broker per JVM. The broker

@@ -1,16 +1,14 @@
 package io.cyxcloud.testkit.cluster;
 
-import org.junit.jupiter.api.extension.ExtensionContext;
-import org.junit.jupiter.api.extension.ParameterContext;
-import org.junit.jupiter.api.extension.ParameterResolver;
-
-import software.amazon.awssdk.services.s3.S3AsyncClient;
-
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /**
  * A JUnit extension that gives tests one cluster per JVM. The cluster starts on first use and stops

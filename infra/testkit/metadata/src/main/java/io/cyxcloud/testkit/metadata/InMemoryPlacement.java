@@ -26,9 +26,6 @@ import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.runtime.SourceSeek;
 import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
-
-import org.apache.kafka.common.TopicPartition;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +35,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The placement service without a broker. The production bucket, object and identity processors

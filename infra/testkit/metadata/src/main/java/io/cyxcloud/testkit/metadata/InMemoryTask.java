@@ -3,7 +3,9 @@ package io.cyxcloud.testkit.metadata;
 import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.placement.runtime.SinkKey;
-
+import java.io.File;
+import java.util.List;
+import java.util.Properties;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.processor.TaskId;
 import org.apache.kafka.streams.processor.api.MockProcessorContext;
@@ -13,10 +15,6 @@ import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.Stores;
 import org.jspecify.annotations.Nullable;
-
-import java.io.File;
-import java.util.List;
-import java.util.Properties;
 
 /** One partition of a command topic, with its processor and in-memory store. Not thread-safe. */
 final class InMemoryTask {

@@ -3,7 +3,6 @@ package io.cyxcloud.tools.audit.core;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
-
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,7 +3,6 @@ package io.cyxcloud.tools.audit.core;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

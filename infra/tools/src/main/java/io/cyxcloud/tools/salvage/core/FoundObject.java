@@ -2,7 +2,6 @@ package io.cyxcloud.tools.salvage.core;
 
 import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.value.UploadId;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -2,7 +2,6 @@ package io.cyxcloud.tools.salvage.core;
 
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.StreamOrigin;
-
 import java.util.List;
 
 /**

@@ -26,7 +26,6 @@ import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.object.core.ObjectFold;
 import io.cyxcloud.placement.object.core.ObjectState;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

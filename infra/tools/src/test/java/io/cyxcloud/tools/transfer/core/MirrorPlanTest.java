@@ -2,10 +2,9 @@ package io.cyxcloud.tools.transfer.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
-
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 
 class MirrorPlanTest {
     @Test

@@ -21,7 +21,6 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
-
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 

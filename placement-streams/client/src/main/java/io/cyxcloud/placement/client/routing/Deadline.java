@@ -2,7 +2,6 @@ package io.cyxcloud.placement.client.routing;
 
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.OutOfHistoryException;
-
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -7,7 +7,6 @@ import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

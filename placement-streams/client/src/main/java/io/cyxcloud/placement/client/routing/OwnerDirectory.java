@@ -7,9 +7,6 @@ import io.cyxcloud.events.query.MetadataResponse.OwnersResponse;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.OwnedPartition;
 import io.cyxcloud.placement.api.QueryEndpoint;
-
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Caches which instance owns each partition. On a miss it queries all instances concurrently, and

@@ -10,7 +10,6 @@ import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.OutOfHistoryException;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

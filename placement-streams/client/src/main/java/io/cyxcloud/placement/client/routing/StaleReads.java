@@ -6,7 +6,6 @@ import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.MetadataRoute;
-
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

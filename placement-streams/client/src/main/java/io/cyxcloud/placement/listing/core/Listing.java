@@ -1,12 +1,11 @@
 package io.cyxcloud.placement.listing.core;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One page of a sorted list of entries and common prefixes.

@@ -8,7 +8,6 @@ import io.cyxcloud.events.query.UploadPage;
 import io.cyxcloud.events.query.VersionPage;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.placement.listing.core.Listing.Item;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

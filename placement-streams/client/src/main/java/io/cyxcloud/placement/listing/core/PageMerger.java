@@ -1,12 +1,10 @@
 package io.cyxcloud.placement.listing.core;
 
 import io.cyxcloud.placement.listing.core.Listing.Item;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds one page from several sorted lists. Each list first supplies only its expected share of

@@ -2,11 +2,9 @@ package io.cyxcloud.placement.restore.core;
 
 import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.placement.listing.core.Listing;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over the differences between two listings of a bucket in key order. The merge reads each

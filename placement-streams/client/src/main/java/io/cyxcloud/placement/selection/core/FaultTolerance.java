@@ -6,7 +6,6 @@ import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.selection.core.NodeTree.Datacenter;
 import io.cyxcloud.placement.selection.core.NodeTree.Rack;
-
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,7 +2,6 @@ package io.cyxcloud.placement.selection.core;
 
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.StorageClass;
-
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

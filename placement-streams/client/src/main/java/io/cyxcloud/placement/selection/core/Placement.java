@@ -10,7 +10,6 @@ import io.cyxcloud.placement.selection.core.NodeTree.Rack;
 import io.cyxcloud.placement.selection.core.PlacementChoice.Chosen;
 import io.cyxcloud.placement.selection.core.PlacementChoice.TooFewNodes;
 import io.cyxcloud.placement.selection.core.WeightedDraw.Share;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

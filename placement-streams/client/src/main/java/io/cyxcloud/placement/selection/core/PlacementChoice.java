@@ -1,7 +1,6 @@
 package io.cyxcloud.placement.selection.core;
 
 import io.cyxcloud.events.value.NodeInfo;
-
 import java.util.List;
 
 /** The nodes chosen for a chunk's shards, or the reason why the chunk cannot be placed. */

@@ -1,7 +1,6 @@
 package io.cyxcloud.placement.selection.core;
 
 import io.cyxcloud.events.value.ChunkId;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

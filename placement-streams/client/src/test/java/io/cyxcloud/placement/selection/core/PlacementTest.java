@@ -13,9 +13,6 @@ import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.selection.core.PlacementChoice.Chosen;
 import io.cyxcloud.placement.selection.core.PlacementChoice.TooFewNodes;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,6 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 
 class PlacementTest {
     private final Random random = new Random(42);
@@ -193,7 +191,7 @@ class PlacementTest {
         StorageClass large = StorageClass.STANDARD.within(List.of("dc0", "dc1"));
         String rejection =
                 "STANDARD@dc0+dc1 needs 14 nodes: the 10 members can hold only 10 shards of a"
-                    + " chunk";
+                        + " chunk";
         assertThat(Placement.over(map).choose(chunk(), large))
                 .isEqualTo(new TooFewNodes(rejection));
         assertThat(FaultTolerance.of(map, large).rejectionReason()).isEqualTo(rejection);

@@ -3,7 +3,6 @@ package io.cyxcloud.placement.projection.core;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.placement.projection.core.Column.Cell;
-
 import java.util.stream.Stream;
 
 /** Builds the cells that the rows of several tables share. */

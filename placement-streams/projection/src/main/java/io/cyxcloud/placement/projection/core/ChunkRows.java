@@ -20,7 +20,6 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.placement.projection.core.Column.Cell;
-
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,9 @@
 package io.cyxcloud.placement.projection.core;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** A table column whose Java value type is {@code T}. */
 public record Column<T>(String name, Type type) {

@@ -19,10 +19,8 @@ import io.cyxcloud.events.node.NodeEvent.RebalanceResumed;
 import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeInfo;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Projects nodes. The cluster map supplies their attributes, heartbeats their usage, and node

@@ -2,7 +2,6 @@ package io.cyxcloud.placement.projection.core;
 
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-
 import java.util.List;
 
 /** The topics from which the tables are built. A newly added topic is read from its beginning. */

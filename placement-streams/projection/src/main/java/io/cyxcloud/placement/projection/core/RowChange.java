@@ -1,10 +1,9 @@
 package io.cyxcloud.placement.projection.core;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The change to one row.
@@ -42,7 +41,7 @@ public record RowChange(Kind kind, Map<Column<?>, @Nullable Object> values) {
                         case UPDATE ->
                                 throw new IllegalStateException(
                                         "a table's rows must be either updated or merged, not"
-                                            + " both");
+                                                + " both");
                     };
         };
     }

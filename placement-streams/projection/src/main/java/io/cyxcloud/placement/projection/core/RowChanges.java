@@ -2,7 +2,6 @@ package io.cyxcloud.placement.projection.core;
 
 import io.cyxcloud.placement.projection.core.Column.Cell;
 import io.cyxcloud.placement.projection.core.RowChange.Kind;
-
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -2,9 +2,6 @@ package io.cyxcloud.placement.projection.core;
 
 import io.cyxcloud.placement.projection.core.Column.Cell;
 import io.cyxcloud.placement.projection.core.RowChange.Kind;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of a batch to one table: bulk deletes, followed by at most one change per row.

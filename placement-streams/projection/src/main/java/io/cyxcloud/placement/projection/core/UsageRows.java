@@ -4,7 +4,6 @@ import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.UsageEvent;
 import io.cyxcloud.events.usage.UsageEvent.DayClosed;
 import io.cyxcloud.events.usage.UsageEvent.UsageRecorded;
-
 import java.util.Locale;
 
 /**

@@ -15,10 +15,8 @@ import io.cyxcloud.events.state.BucketState;
 import io.cyxcloud.events.state.BucketState.BucketActive;
 import io.cyxcloud.events.state.BucketState.BucketDeleting;
 import io.cyxcloud.events.value.CommandId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Folds bucket events into the row for the bucket's name. Configuration documents are stored in

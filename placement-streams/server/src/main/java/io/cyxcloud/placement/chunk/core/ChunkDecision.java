@@ -5,10 +5,8 @@ import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.ChunkId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes to one chunk, and the messages that follow from them.

@@ -17,7 +17,6 @@ import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.ChunkShape;
 import io.cyxcloud.events.state.ShardMove;
 import io.cyxcloud.events.value.NodeId;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -10,9 +10,6 @@ import io.cyxcloud.events.state.ChunkShape;
 import io.cyxcloud.events.state.ShardMove;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
@@ -20,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Evaluates a chunk's health from its row and the set of unavailable nodes. */
 public final class ChunkHealthEvaluator {

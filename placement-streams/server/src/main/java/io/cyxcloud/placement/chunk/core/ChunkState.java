@@ -4,10 +4,8 @@ import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.StreamId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Read access to the rows of one chunk partition. The rows do not change during a decision. */
 public interface ChunkState {

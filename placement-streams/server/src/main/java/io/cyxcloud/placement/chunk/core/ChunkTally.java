@@ -5,7 +5,6 @@ import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.ChunkShape;
 import io.cyxcloud.events.value.RedundancyScheme;
-
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -10,7 +10,6 @@ import io.cyxcloud.events.state.StreamPhase;
 import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.OwnerId;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

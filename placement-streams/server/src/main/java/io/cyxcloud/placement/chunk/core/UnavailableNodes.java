@@ -1,7 +1,6 @@
 package io.cyxcloud.placement.chunk.core;
 
 import io.cyxcloud.events.value.NodeId;
-
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;

@@ -7,7 +7,6 @@ import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
 import io.cyxcloud.events.state.ClockJump;
 import io.cyxcloud.events.state.ClockRow;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

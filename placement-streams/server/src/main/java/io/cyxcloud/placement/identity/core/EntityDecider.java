@@ -20,7 +20,6 @@ import io.cyxcloud.events.identity.IdentityReply.EntityDone;
 import io.cyxcloud.events.identity.IdentityReply.IdentityRejected;
 import io.cyxcloud.events.identity.InlinePolicy;
 import io.cyxcloud.placement.runtime.core.Decision;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

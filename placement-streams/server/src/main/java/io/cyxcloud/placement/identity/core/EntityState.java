@@ -2,10 +2,8 @@ package io.cyxcloud.placement.identity.core;
 
 import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityReply;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state needed to decide a command about a policy, group or role.

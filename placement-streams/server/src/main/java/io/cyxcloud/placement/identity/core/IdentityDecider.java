@@ -23,10 +23,8 @@ import io.cyxcloud.events.identity.IdentityReply.IdentityDone;
 import io.cyxcloud.events.identity.IdentityReply.IdentityRejected;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.placement.runtime.core.Decision;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides commands about users and their access keys. All identity commands are decided in order on

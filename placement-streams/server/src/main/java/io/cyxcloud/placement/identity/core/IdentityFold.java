@@ -11,12 +11,10 @@ import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.value.Quota;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Folds user and access key events into the user's row. The row never contains secrets. */
 public final class IdentityFold {

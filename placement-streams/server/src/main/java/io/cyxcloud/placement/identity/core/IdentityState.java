@@ -2,7 +2,6 @@ package io.cyxcloud.placement.identity.core;
 
 import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.UserRow;
-
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,12 +10,10 @@ import io.cyxcloud.events.query.Expiry;
 import io.cyxcloud.events.state.MarkerRow;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.VersionRow;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates lifecycle rules for versions and multipart uploads. As in S3, an item expires as soon

@@ -3,7 +3,6 @@ package io.cyxcloud.placement.lifecycle.core;
 import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.bucket.LifecycleRule;
 import io.cyxcloud.events.bucket.LifecycleRule.ExpiredDeleteMarkers;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -41,7 +40,7 @@ public record LifecyclePrefixes(
                 .filter(rule -> rule.enabled() && applies.test(rule))
                 .map(rule -> rule.filter().prefix() == null ? "" : rule.filter().prefix())
                 .sorted() // Sorting puts each prefix directly after the shorter prefix that covers
-                          // it.
+                // it.
                 .forEach(prefix -> {
                     if (disjoint.isEmpty() || !prefix.startsWith(disjoint.getLast())) {
                         disjoint.add(prefix);

@@ -23,7 +23,6 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.placement.runtime.core.Decision;
-
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,6 @@
 package io.cyxcloud.placement.membership.core;
 
 import io.cyxcloud.events.value.StorageClass;
-
 import java.util.List;
 
 /**
@@ -68,7 +67,7 @@ public record MembershipLimits(
                 || massNodesMin < 2) {
             throw new IllegalArgumentException(
                     "expected pauseMs and quietMs < suspectedAfterMs < failedAfterMs, and"
-                        + " massNodesMin >= 2");
+                            + " massNodesMin >= 2");
         }
     }
 

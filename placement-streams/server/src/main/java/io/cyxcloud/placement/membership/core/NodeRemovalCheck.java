@@ -6,7 +6,6 @@ import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.selection.core.FaultTolerance;
-
 import java.util.List;
 
 /**

@@ -2,7 +2,6 @@ package io.cyxcloud.placement.membership.core;
 
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.NodeId;
-
 import java.util.HashMap;
 import java.util.Map;
 

@@ -14,10 +14,8 @@ import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.lifecycle.core.Expirations;
 import io.cyxcloud.placement.runtime.core.Decision;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides lifecycle expirations. An expiration acts like a delete request that cannot bypass object

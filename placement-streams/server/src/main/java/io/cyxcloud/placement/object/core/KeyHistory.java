@@ -2,7 +2,6 @@ package io.cyxcloud.placement.object.core;
 
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.VersionId;
-
 import java.util.List;
 import java.util.Set;
 

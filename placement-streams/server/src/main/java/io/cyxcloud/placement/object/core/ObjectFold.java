@@ -26,7 +26,6 @@ import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.UploadRow;
 import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.VersionId;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

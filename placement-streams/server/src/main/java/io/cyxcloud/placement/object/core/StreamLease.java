@@ -11,7 +11,6 @@ import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.placement.runtime.core.Decision;
-
 import java.util.List;
 
 /**

@@ -11,15 +11,13 @@ import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.value.Bytes;
-
-import org.jspecify.annotations.Nullable;
-
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Assembles an object from the parts of a multipart upload, following S3's rules. */
 final class UploadAssembly {

@@ -21,7 +21,6 @@ import io.cyxcloud.events.state.UploadRow;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.placement.lifecycle.core.Expirations;
 import io.cyxcloud.placement.runtime.core.Decision;
-
 import java.util.Optional;
 
 /** Decides multipart upload commands. */

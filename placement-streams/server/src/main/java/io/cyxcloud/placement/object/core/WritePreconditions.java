@@ -11,10 +11,8 @@ import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.VersionName.NullVersion;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the preconditions of a write: the request's condition, retention and legal hold. */
 public final class WritePreconditions {

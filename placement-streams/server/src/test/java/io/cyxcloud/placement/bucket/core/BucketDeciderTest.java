@@ -1,8 +1,7 @@
 package io.cyxcloud.placement.bucket.core;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketCommand.BeginBucketDeletion;
@@ -30,7 +29,6 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.LockMode;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.core.Decision;
-
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,7 @@
 package io.cyxcloud.placement.chunk.core;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
@@ -17,12 +16,10 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.model.StreamWrites;
 import io.cyxcloud.placement.object.core.Given;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 /** Tests {@link ChunkDecider} and {@link GarbageDecider} together, on a stream of one chunk. */
 class ChunkDeciderTest {

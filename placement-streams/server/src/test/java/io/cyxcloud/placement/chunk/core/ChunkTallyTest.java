@@ -10,13 +10,11 @@ import io.cyxcloud.events.state.ChunkShape;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.testkit.Seeds;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 
 class ChunkTallyTest {
     private static final RedundancyScheme SCHEME = RedundancyScheme.RS_4_2;

@@ -14,11 +14,9 @@ import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.chunk.core.StreamFold.Due;
 import io.cyxcloud.placement.object.core.Given;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 class StreamFoldTest {
     private static final GarbageLimits LIMITS = new GarbageLimits(1_000, 9_000, 50, 10, 20, 70);

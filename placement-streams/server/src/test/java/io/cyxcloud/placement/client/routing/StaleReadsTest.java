@@ -15,11 +15,9 @@ import io.cyxcloud.placement.client.RoutedMetadata;
 import io.cyxcloud.placement.model.SimulatedPlacement;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.query.EndOffsetSource;
-
-import org.junit.jupiter.api.Test;
-
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 
 /** Verifies that an instance without access to the event log serves only stale reads. */
 class StaleReadsTest {

@@ -8,11 +8,9 @@ import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.state.ClockRow;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.testkit.Seeds;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 
 class PartitionClockTest {
     private static final long HOUR = 3_600_000;

@@ -1,9 +1,8 @@
 package io.cyxcloud.placement.identity.core;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.identity.AccessKeyRow;
 import io.cyxcloud.events.identity.AccessKeyStatus;
@@ -31,12 +30,10 @@ import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.core.Decision;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 class IdentityDeciderTest {
     private static final String OWNER = "0123456789abcdef".repeat(4);

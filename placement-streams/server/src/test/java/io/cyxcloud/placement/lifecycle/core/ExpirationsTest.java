@@ -12,13 +12,11 @@ import io.cyxcloud.events.bucket.TransitionMinimum;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.query.Expiry;
 import io.cyxcloud.placement.object.core.Given;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 class ExpirationsTest {
     // Last modified on 1970-01-01.

@@ -1,7 +1,6 @@
 package io.cyxcloud.placement.membership.core;
 
 import static io.cyxcloud.placement.membership.core.MembershipLimits.DRAIN_MS_MIN;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.node.Heartbeat;
@@ -37,10 +36,6 @@ import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.runtime.core.Decision;
-
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -48,6 +43,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** Tests the events and rejections that admin commands produce. */
 class AdminCommandDeciderTest {

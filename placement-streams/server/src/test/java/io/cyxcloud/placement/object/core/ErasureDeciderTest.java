@@ -3,7 +3,6 @@ package io.cyxcloud.placement.object.core;
 import static io.cyxcloud.placement.object.core.Given.BUCKET;
 import static io.cyxcloud.placement.object.core.Given.command;
 import static io.cyxcloud.placement.object.core.Given.version;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.bucket.BucketRules;
@@ -31,14 +30,12 @@ import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
 import io.cyxcloud.placement.runtime.core.Decision;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 class ErasureDeciderTest {
     private static final long LOG_MS = 4_000;

@@ -4,7 +4,6 @@ import static io.cyxcloud.placement.object.core.Given.BUCKET;
 import static io.cyxcloud.placement.object.core.Given.command;
 import static io.cyxcloud.placement.object.core.Given.upload;
 import static io.cyxcloud.placement.object.core.Given.version;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.bucket.BucketRules;
@@ -32,13 +31,11 @@ import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 /** A lifecycle day lasts one second in these tests. Version n is written at 1,000 + n ms. */
 class ExpiryDeciderTest {

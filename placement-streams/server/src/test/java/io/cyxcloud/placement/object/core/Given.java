@@ -18,7 +18,6 @@ import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
-
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

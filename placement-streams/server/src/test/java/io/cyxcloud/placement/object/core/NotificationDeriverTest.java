@@ -3,7 +3,6 @@ package io.cyxcloud.placement.object.core;
 import static io.cyxcloud.placement.object.core.Given.BUCKET;
 import static io.cyxcloud.placement.object.core.Given.command;
 import static io.cyxcloud.placement.object.core.Given.version;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.bucket.BucketRules;
@@ -25,12 +24,10 @@ import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.runtime.core.Decision;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 class NotificationDeriverTest {
     private static final NotificationRule ALL_WRITES =

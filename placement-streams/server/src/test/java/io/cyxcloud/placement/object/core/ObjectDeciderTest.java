@@ -8,7 +8,6 @@ import static io.cyxcloud.placement.object.core.Given.etag;
 import static io.cyxcloud.placement.object.core.Given.part;
 import static io.cyxcloud.placement.object.core.Given.upload;
 import static io.cyxcloud.placement.object.core.Given.version;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.codec.AvroCodec;
@@ -49,14 +48,12 @@ import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.runtime.core.Decision;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 class ObjectDeciderTest {
     private static final long MIB = 1 << 20;

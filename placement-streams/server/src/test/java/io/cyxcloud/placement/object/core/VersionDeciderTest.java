@@ -3,11 +3,9 @@ package io.cyxcloud.placement.object.core;
 import static io.cyxcloud.placement.object.core.Given.BUCKET;
 import static io.cyxcloud.placement.object.core.Given.command;
 import static io.cyxcloud.placement.object.core.Given.version;
-
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketVersioning;
@@ -48,13 +46,11 @@ import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
 import io.cyxcloud.placement.runtime.core.Decision;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 class VersionDeciderTest {
     private static final BucketRulesApplied ENABLED =

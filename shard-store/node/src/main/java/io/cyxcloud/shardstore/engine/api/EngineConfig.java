@@ -2,7 +2,6 @@ package io.cyxcloud.shardstore.engine.api;
 
 import io.cyxcloud.shardstore.engine.log.RecordCodec;
 import io.cyxcloud.shardstore.protocol.ShardLimits;
-
 import java.time.Duration;
 
 /**

@@ -2,12 +2,10 @@ package io.cyxcloud.shardstore.engine.index;
 
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Admits calls until it is closed, and makes closing wait for running calls. RocksDB must not be

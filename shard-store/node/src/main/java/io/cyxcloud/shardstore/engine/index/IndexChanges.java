@@ -3,14 +3,12 @@ package io.cyxcloud.shardstore.engine.index;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.engine.log.IndexEntry;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** One atomic batch of index updates. Built by a single thread and then applied. */
 public final class IndexChanges {

@@ -5,7 +5,6 @@ import io.cyxcloud.shardstore.engine.log.IndexEntry;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
 import io.cyxcloud.shardstore.engine.log.RecordCodec;
 import io.cyxcloud.shardstore.engine.log.RecordHeader;
-
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

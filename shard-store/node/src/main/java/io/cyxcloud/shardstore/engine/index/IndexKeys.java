@@ -4,7 +4,6 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
-
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.UUID;

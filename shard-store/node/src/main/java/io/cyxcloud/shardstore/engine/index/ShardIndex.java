@@ -3,7 +3,6 @@ package io.cyxcloud.shardstore.engine.index;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.engine.log.IndexEntry;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
-
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

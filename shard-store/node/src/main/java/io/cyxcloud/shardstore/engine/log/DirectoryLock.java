@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.engine.log;
 
 import io.cyxcloud.events.file.DurableFiles;
-
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;

@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.engine.log;
 
 import io.cyxcloud.events.value.Bytes;
-
 import java.nio.ByteBuffer;
 
 /**

@@ -1,10 +1,8 @@
 package io.cyxcloud.shardstore.engine.log;
 
 import io.netty.buffer.ByteBuf;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A record waiting to be written to the log. It is passed between threads through queues and never

@@ -6,7 +6,6 @@ import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.shardstore.protocol.ShardLimits;
-
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.UUID;

@@ -1,16 +1,14 @@
 package io.cyxcloud.shardstore.engine.log;
 
 import io.cyxcloud.shardstore.protocol.ShardLimits;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the records of one segment in order. Skips damaged bytes page by page until it finds a

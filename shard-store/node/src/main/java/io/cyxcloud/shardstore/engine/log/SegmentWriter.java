@@ -1,12 +1,11 @@
 package io.cyxcloud.shardstore.engine.log;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Appends batches of records to the newest segment, with one sync per batch. Owned by the {@link

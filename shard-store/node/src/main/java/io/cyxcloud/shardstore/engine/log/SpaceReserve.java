@@ -1,12 +1,11 @@
 package io.cyxcloud.shardstore.engine.log;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A ballast file: it occupies disk space that its owner releases when the file system is full, so

@@ -3,17 +3,15 @@ package io.cyxcloud.shardstore.engine.maintenance;
 import io.cyxcloud.shardstore.engine.index.SegmentUsage;
 import io.cyxcloud.shardstore.engine.log.DiskErrors;
 import io.cyxcloud.shardstore.engine.log.SegmentFiles;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Periodically reads one page so that a failing disk is detected even when idle. A single

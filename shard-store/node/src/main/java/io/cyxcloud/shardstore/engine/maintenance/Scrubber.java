@@ -14,7 +14,6 @@ import io.cyxcloud.shardstore.engine.log.SegmentScan;
 import io.cyxcloud.shardstore.engine.write.CommitLog;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
-
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;

@@ -10,7 +10,6 @@ import io.cyxcloud.shardstore.engine.log.SegmentFiles;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
-
 import java.io.IOException;
 import java.util.function.LongConsumer;
 

@@ -3,7 +3,6 @@ package io.cyxcloud.shardstore.reconcile.core;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.protocol.ShardStat;
-
 import org.jspecify.annotations.Nullable;
 
 /** A disagreement between a node's disks and the metadata about one shard. */

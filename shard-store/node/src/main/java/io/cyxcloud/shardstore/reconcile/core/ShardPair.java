@@ -7,10 +7,8 @@ import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.cyxcloud.shardstore.reconcile.core.Difference.Absent;
 import io.cyxcloud.shardstore.reconcile.core.Difference.SizeMismatch;
 import io.cyxcloud.shardstore.reconcile.core.Difference.Uncounted;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The disk state and the metadata record of one shard on one node.

@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.shardstore.engine.DiskFaultInjector;
 import io.cyxcloud.shardstore.engine.SimulatedFiles;
 import io.cyxcloud.shardstore.engine.index.SegmentUsage;
-
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /**
  * Tests that a disk is declared lost only after several consecutive probes fail on all segments.

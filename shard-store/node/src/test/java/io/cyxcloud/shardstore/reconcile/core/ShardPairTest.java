@@ -13,13 +13,11 @@ import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.cyxcloud.shardstore.reconcile.core.Difference.Absent;
 import io.cyxcloud.shardstore.reconcile.core.Difference.SizeMismatch;
 import io.cyxcloud.shardstore.reconcile.core.Difference.Uncounted;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 /** Tests the comparison of a shard's disk state with its metadata record. */
 class ShardPairTest {
