@@ -20,6 +20,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.WakeupException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -132,7 +133,12 @@ public final class RepairAgent implements AutoCloseable {
             Map<TopicPartition, OffsetAndMetadata> completed = pending.removeCompleted();
             pending.removeRemaining();
             try {
-                consumer.commitSync(completed);
+                try {
+                    consumer.commitSync(completed);
+                } catch (WakeupException _) {
+                    // close() interrupted the poll that runs this callback. A wakeup fires once.
+                    consumer.commitSync(completed);
+                }
             } catch (RuntimeException e) {
                 LOG.warn("cannot commit completed repairs; other agents will repeat them", e);
             }

@@ -3,6 +3,7 @@ package io.cyxcloud.server.format;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +50,8 @@ public enum DataFormat {
                             .filter(entry -> entry.matches(prefix + "\\d+"))
                             .map(entry -> entry.substring(prefix.length()))
                             .toList();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
         for (String version : versions) {
             if (!version.equals(String.valueOf(VERSION))) {

@@ -45,6 +45,6 @@ public final class ProjectionRole {
             }
         }
         return new ProjectionConfig(
-                config.jdbcUrl(), config.user(), password, config.accessLogKept());
+                config.jdbcUrl(), config.user(), password, config.accessLogRetention());
     }
 }

@@ -48,6 +48,9 @@ public final class S3Endpoint implements AutoCloseable {
 
     private static final long PART_BYTES = 16L << 20;
 
+    /** A busy endpoint can take longer than the SDK's default to acknowledge an upload. */
+    private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
+
     /** Large multipart copies queue for pooled connections. */
     private static final Duration CONNECTION_WAIT_MAX = Duration.ofMinutes(5);
 
@@ -113,6 +116,8 @@ public final class S3Endpoint implements AutoCloseable {
                                 NettyNioAsyncHttpClient.builder()
                                         .eventLoopGroup(SdkEventLoopGroup.create(threads))
                                         .maxConcurrency(CONNECTIONS_MAX)
+                                        .readTimeout(SILENCE_MAX)
+                                        .writeTimeout(SILENCE_MAX)
                                         .connectionAcquisitionTimeout(CONNECTION_WAIT_MAX))
                         .endpointOverride(endpoint)
                         .region(Region.of(region))

@@ -143,7 +143,8 @@ public final class ChunkAggregate implements Aggregate<Void> {
                 new GarbageDecider(
                         limits,
                         nodes.unavailable(),
-                        watermarks.passedMs(wallClockMs),
+                        watermarks.sweepTimeMs(wallClockMs),
+                        watermarks.timeMs(),
                         watermarks.isCurrent(wallClockMs));
         ChunkOutputs outputs = newOutputs();
         context.apply(change(() -> GarbageSweep.step(tables, decider, outputs), outputs::toList));

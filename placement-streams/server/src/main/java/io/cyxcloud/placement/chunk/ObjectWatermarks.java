@@ -13,12 +13,6 @@ final class ObjectWatermarks {
     private long timeMs;
     private long highestMs;
 
-    /** The latest value of {@link #timeMs} that the wall clock has reached; 0 if there is none. */
-    private long passedMs;
-
-    /** The earliest value of {@link #timeMs} that the wall clock has not reached. */
-    private long awaitedMs = Long.MAX_VALUE;
-
     ObjectWatermarks(ChunkTables tables) {
         this.tables = tables;
         load();
@@ -33,19 +27,13 @@ final class ObjectWatermarks {
     }
 
     /**
-     * Returns a recent value of {@link #timeMs} that is not after a wall-clock time, or 0 if there
-     * is none. Sweeps run at this time, so a broker clock that jumped ahead cannot expire every
-     * history window at once, and the wall-clock time itself reaches no row.
+     * Returns the time at which a sweep runs, Unix ms: {@link #timeMs}, less as many whole seconds
+     * as it is ahead of the wall clock. A broker clock that jumped ahead then cannot expire every
+     * history window at once, and work that is already due does not wait.
      */
-    long passedMs(long wallClockMs) {
-        if (timeMs <= wallClockMs || awaitedMs <= wallClockMs) {
-            passedMs = timeMs <= wallClockMs ? timeMs : awaitedMs;
-            awaitedMs = Long.MAX_VALUE;
-        }
-        if (timeMs > wallClockMs) {
-            awaitedMs = Math.min(awaitedMs, timeMs);
-        }
-        return passedMs <= wallClockMs ? passedMs : 0;
+    long sweepTimeMs(long wallClockMs) {
+        long leadMs = Math.max(0, timeMs - wallClockMs);
+        return timeMs - Math.ceilDiv(leadMs, 1_000) * 1_000;
     }
 
     /**

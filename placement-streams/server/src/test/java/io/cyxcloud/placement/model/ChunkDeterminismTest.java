@@ -23,6 +23,7 @@ import io.cyxcloud.testkit.Seeds;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,6 +79,25 @@ class ChunkDeterminismTest {
             deletedCount += confirmMostDeletions(one, logMs);
         }
         assertThat(deletedCount).as("-Dseed=%d", seed).isPositive();
+    }
+
+    @Test
+    void sweepsRightAfterAStartWhileLogTimeIsAhead() {
+        long wallClockMs = 100_000_000;
+        long logMs = wallClockMs + 1_800_000;
+        StreamId stream = new StreamId(Given.id(1));
+        FoldTask task = task();
+        task.setClock(wallClockMs);
+        placements.append(StreamWrites.placed(stream, 1_000, 1_000 + LEASE_MS), 1_000);
+        shards.append(StreamWrites.stored(stream, 0, 1_000), 1_000);
+        streams.append(new ObjectWatermark(0, 1, logMs), logMs);
+        for (int log = 0; log < 3; log++) {
+            assertThat(task.processNext(log)).isTrue();
+        }
+
+        task.punctuate(wallClockMs + STEP_MS);
+
+        assertThat(task.take(Topics.NODE_COMMANDS)).isNotEmpty();
     }
 
     private FoldTask task() {

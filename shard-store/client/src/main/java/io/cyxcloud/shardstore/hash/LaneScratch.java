@@ -14,7 +14,7 @@ import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * Scratch memory for the SIMD hasher, off-heap so that vectors are aligned to cache lines:
+ * Scratch memory for the SIMD BLAKE3 hasher, off-heap so that vectors are aligned to cache lines:
  *
  * <pre>
  * | message, 16 vectors | chaining values, 8 | counters, 2 | lane addresses | 1 KiB per lane |

@@ -16,6 +16,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,8 +77,19 @@ public final class NodeCommandFeed implements AutoCloseable {
         @Override
         public void onRecords(ConsumerRecords<byte[], byte[]> records) {
             records.forEach(NodeCommandFeed.this::handle);
-            if (!records.isEmpty()) {
+            if (records.isEmpty()) {
+                return;
+            }
+            try {
                 consumer.commitSync();
+            } catch (InterruptException e) {
+                throw e;
+            } catch (KafkaException e) {
+                // Restarting at the committed offset would repeat the deletions.
+                LOG.warn(
+                        "node {}: cannot commit its command offset; the next commit covers it",
+                        node,
+                        e);
             }
         }
     }

@@ -255,7 +255,7 @@ create table access_log (
     primary key (log_partition, log_offset)
 );
 create index access_log_by_time on access_log using brin (at);
-comment on table access_log is 'Gateway requests, retained for projection.accessLogKept; absent text values are empty';
+comment on table access_log is 'Gateway requests, retained for projection.accessLogRetention; absent text values are empty';
 comment on column access_log.operation is 'Such as put_object; empty if the request was rejected before it was routed';
 comment on column access_log.response_incomplete is 'Whether the client received only part of the response';
 comment on column access_log.requester is 'owner_id of the signer';

@@ -17,15 +17,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what happens to a stream that is due: the check of its chunks after a commit, the
- * deletion of its shards, or the removal of its row.
+ * Decides the scheduled work for a stream. Each stream row has a due time, at which one of three
+ * things happens: its chunks are checked for their quorum after a commit, its shards are deleted
+ * because no version or upload needs them, or its row is removed.
  *
- * @param logMs a watermark that all object partitions have reached, Unix ms
+ * @param logMs the time up to which work is due, Unix ms; at most {@code watermarkMs}
+ * @param watermarkMs the log time that all object partitions have reached, Unix ms
  * @param leasesAreFinal whether the watermark is current, so that a stream whose lease has ended
  *     can no longer get a reference. If it is not, leases neither start nor end.
  */
 public record GarbageDecider(
-        GarbageLimits limits, UnavailableNodes unavailable, long logMs, boolean leasesAreFinal) {
+        GarbageLimits limits,
+        UnavailableNodes unavailable,
+        long logMs,
+        long watermarkMs,
+        boolean leasesAreFinal) {
     private static final int CHUNKS_PER_READ_MAX = 500;
 
     /**
@@ -49,12 +55,14 @@ public record GarbageDecider(
             ChunkState state, StreamId stream, StreamRow row, int releasesMax) {
         if (StreamFold.awaitsLease(row)) {
             return leasesAreFinal
-                    ? new StreamDecision(StreamFold.leaseStarted(row, logMs, limits))
+                    ? new StreamDecision(StreamFold.leaseStarted(row, watermarkMs, limits))
                     : postpone(row);
         }
         return switch (StreamFold.due(row, logMs, limits)) {
             case NOTHING -> new StreamDecision(StreamFold.afterCheck(row, logMs, limits));
             case CHECK -> check(state, stream, row);
+            // A stream that no object partition ever referenced is deleted only because its lease
+            // ended.
             case DELETE ->
                     !leasesAreFinal && row.phase() == StreamPhase.KEPT && row.sources().isEmpty()
                             ? postpone(row)

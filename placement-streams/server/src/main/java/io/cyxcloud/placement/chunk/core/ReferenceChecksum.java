@@ -17,7 +17,7 @@ import java.util.UUID;
  *
  * <p>After a log import, the events of the last commands may arrive twice. They count once.
  *
- * @param offset the command of the newest event; -1 before the first
+ * @param offset the offset of the command that caused the newest event; -1 before the first
  * @param atMs log time of that command, Unix ms
  * @param firstHash hash of that command's first event, which marks the start of a repetition
  * @param sumBefore the sum before that command

@@ -104,7 +104,7 @@ class ChunkDeciderTest {
     /** Decides the stream at a watermark, and returns the nodes that must delete a shard. */
     private List<NodeId> sweep(long logMs, boolean leasesAreFinal) {
         var decision =
-                new GarbageDecider(LIMITS, UnavailableNodes.NONE, logMs, leasesAreFinal)
+                new GarbageDecider(LIMITS, UnavailableNodes.NONE, logMs, logMs, leasesAreFinal)
                         .decide(state, STREAM, requireNonNull(state.stream), 10);
         state.stream = decision.row();
         decision.chunks().forEach(state::apply);
