@@ -7,8 +7,6 @@
   <name>CyxCloud ingest</name>
   <description>Data path: checksums, encryption, erasure coding, quorum writes, reads and rebuilds</description>
 
-  <properties><test.forks>2</test.forks></properties>
-
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store-client</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>

@@ -7,8 +7,6 @@
   <name>CyxCloud repair-streams</name>
   <description>Repair and rebalancing: deciders, topology and agent</description>
 
-  <properties><test.forks>2</test.forks></properties>
-
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>ingest</artifactId></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-client</artifactId></dependency>

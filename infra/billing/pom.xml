@@ -7,8 +7,6 @@
   <name>CyxCloud billing</name>
   <description>Usage statements and settlement</description>
 
-  <properties><test.forks>2</test.forks></properties>
-
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>server</artifactId></dependency>
     <dependency><groupId>software.sava</groupId><artifactId>sava-core</artifactId></dependency>

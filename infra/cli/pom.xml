@@ -7,8 +7,6 @@
   <name>CyxCloud cli</name>
   <description>The cyxcloud command and the development cluster</description>
 
-  <properties><test.forks>2</test.forks></properties>
-
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>server</artifactId></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>tools</artifactId></dependency>

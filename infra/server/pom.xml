@@ -7,8 +7,6 @@
   <name>CyxCloud server</name>
   <description>Configuration, PKI, embedded broker, roles, metrics, tracing and console</description>
 
-  <properties><test.forks>2</test.forks></properties>
-
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store-node</artifactId></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-server</artifactId></dependency>

@@ -7,8 +7,6 @@
   <name>CyxCloud simulator</name>
   <description>Deterministic cluster simulator and durability estimates</description>
 
-  <properties><test.forks>2</test.forks></properties>
-
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-server</artifactId></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>repair-streams</artifactId></dependency>

@@ -7,8 +7,6 @@
   <name>CyxCloud tools</name>
   <description>Log archive, salvage, audit, transfer and the Kafka Connect converter</description>
 
-  <properties><test.forks>2</test.forks></properties>
-
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>server</artifactId></dependency>
     <!-- for the converter; the Connect worker provides it -->

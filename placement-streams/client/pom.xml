@@ -7,8 +7,6 @@
   <name>CyxCloud placement-client</name>
   <description>Metadata interface, query protocol, listing merge and placement function</description>
 
-  <properties><test.forks>2</test.forks></properties>
-
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>events</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId></dependency>

@@ -7,8 +7,6 @@
   <name>CyxCloud placement-projection</name>
   <description>Projection of the event log into PostgreSQL</description>
 
-  <properties><test.forks>2</test.forks></properties>
-
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>events</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>runtime</scope></dependency>

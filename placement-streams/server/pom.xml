@@ -7,8 +7,6 @@
   <name>CyxCloud placement-server</name>
   <description>Metadata service: Kafka Streams folds of buckets, objects, chunks, membership and identities</description>
 
-  <properties><test.forks>2</test.forks></properties>
-
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>placement-client</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId></dependency>

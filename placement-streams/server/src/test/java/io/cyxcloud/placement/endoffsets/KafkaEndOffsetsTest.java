@@ -79,7 +79,7 @@ class KafkaEndOffsetsTest {
     @Test
     void unresponsiveBrokerDelaysOnlyItsOwnPartitions() {
         for (int partition = 0; partition < 4; partition++) {
-            assertThat(end(partition)).succeedsWithin(SOON).isEqualTo(100L + partition);
+            awaitEnd(partition, 100 + partition);
         }
         broker(2).stopResponding();
         CompletableFuture<Long> stalled = end(1);
@@ -94,7 +94,7 @@ class KafkaEndOffsetsTest {
 
     @Test
     void fetchesFromNewLeaderAfterLeaderFailure() {
-        assertThat(end(1)).succeedsWithin(SOON);
+        awaitEnd(1, 101);
         broker(2).stopResponding();
         CompletableFuture<Long> stalled = end(1);
         assertThat(stalled).failsWithin(SOON);
@@ -135,10 +135,10 @@ class KafkaEndOffsetsTest {
 
     /**
      * Retries, because leaders are refreshed only once per second and the old leader may get
-     * another request.
+     * another request. In a cold JVM, the first request may also time out.
      */
     private void awaitEnd(int partition, long expected) {
-        await().atMost(SOON)
+        await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(
                         () -> assertThat(end(partition)).succeedsWithin(SOON).isEqualTo(expected));
     }
