@@ -4,9 +4,6 @@ import java.util.UUID;
 
 /** Identifies a bucket for its lifetime. A bucket re-created under the same name gets a new id. */
 public record BucketId(UUID value) {
-    public static BucketId parse(String text) {
-        return new BucketId(UUID.fromString(text));
-    }
 
     @Override
     public String toString() {

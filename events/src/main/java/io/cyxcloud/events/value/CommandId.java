@@ -4,9 +4,6 @@ import java.util.UUID;
 
 /** Identifies a command. A retry carries the same id and has no further effect. */
 public record CommandId(UUID value) {
-    public static CommandId parse(String text) {
-        return new CommandId(UUID.fromString(text));
-    }
 
     @Override
     public String toString() {

@@ -29,7 +29,6 @@ public record FaultRates(
         double cutOffs,
         double logPauses,
         double repairRestarts) {
-    public static final FaultRates NONE = new FaultRates(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     public FaultRates {
         for (double rate :

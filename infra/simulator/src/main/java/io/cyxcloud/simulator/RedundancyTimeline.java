@@ -76,11 +76,6 @@ final class RedundancyTimeline {
         return lowest;
     }
 
-    /** Returns the current number of chunks with this many available shards. */
-    long count(int available) {
-        return counts[available];
-    }
-
     List<Span> spans() {
         return List.copyOf(spans);
     }

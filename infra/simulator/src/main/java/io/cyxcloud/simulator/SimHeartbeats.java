@@ -63,7 +63,6 @@ final class SimHeartbeats {
     private long[] lastHeartbeatMs;
     private long awakeUntilMs;
     private boolean awake;
-    private int simulatedCount;
 
     /**
      * Creates an idle instance.
@@ -94,18 +93,9 @@ final class SimHeartbeats {
         return membership.map();
     }
 
-    int heldCount() {
-        return membership.deferredFailureCount();
-    }
-
     /** Returns when the node's last heartbeat was consumed. */
     long lastHeartbeatMs(SimNode node) {
         return node.number < lastHeartbeatMs.length ? lastHeartbeatMs[node.number] : 0;
-    }
-
-    /** Returns the number of heartbeats simulated individually. */
-    int heartbeatCount() {
-        return simulatedCount;
     }
 
     /** Announces that a node will change state at this time. */
@@ -145,7 +135,6 @@ final class SimHeartbeats {
         while (!arrivals.isEmpty() && arrivals.element().atMs() <= nowMs) {
             Arrival arrival = arrivals.remove();
             lastHeartbeatMs[arrival.node().number] = arrival.atMs();
-            simulatedCount++;
             publish(rules.observed(membership, heartbeat(arrival), arrival.atMs()));
         }
         publish(rules.tick(membership, nowMs));

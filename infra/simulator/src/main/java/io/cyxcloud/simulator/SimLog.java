@@ -66,10 +66,6 @@ final class SimLog {
         return Math.max(availableMs, pausedUntilMs);
     }
 
-    boolean isDelivering() {
-        return agenda.nowMs() >= pausedUntilMs;
-    }
-
     /** Suspends delivery until the given time. */
     void pause(long untilMs) {
         pausedUntilMs = Math.max(pausedUntilMs, untilMs);

@@ -106,10 +106,6 @@ final class SimRepairProcessor {
         });
     }
 
-    int inFlightCount() {
-        return inFlight.size();
-    }
-
     private void transition(int chunk, @Nullable RepairRow before, @Nullable RepairRow after) {
         world.rows().put(chunk, after);
         index(chunk, before, after);

@@ -110,10 +110,6 @@ public final class ByteBudget {
         return (long) semaphore.availablePermits() * UNIT_BYTES;
     }
 
-    public long totalBytes() {
-        return (long) unitsTotal * UNIT_BYTES;
-    }
-
     private int units(long bytes) {
         return (int) Math.min(unitsTotal, Math.ceilDiv(bytes, UNIT_BYTES));
     }

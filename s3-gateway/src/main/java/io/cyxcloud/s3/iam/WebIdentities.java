@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class WebIdentities {
-    public static final WebIdentities NONE = new WebIdentities(Map.of());
 
     /** Parses a token without verifying it, only to find its issuer. */
     private static final JwtConsumer UNVERIFIED_PARSER =

@@ -25,7 +25,7 @@ final class RewindReport implements PointInTimeRestore.Progress {
     private final boolean json;
     private final LongSupplier nowNs;
     private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
-    private long lookedAt;
+    private long scannedCount;
     private long lastProgressNs;
 
     /**
@@ -69,7 +69,7 @@ final class RewindReport implements PointInTimeRestore.Progress {
 
     @Override
     public void keysScanned(long keyCount) {
-        lookedAt = keyCount;
+        scannedCount = keyCount;
         if (nowNs.getAsLong() - lastProgressNs >= PROGRESS_EVERY_NS) {
             lastProgressNs = nowNs.getAsLong();
             err.printf(
@@ -84,7 +84,7 @@ final class RewindReport implements PointInTimeRestore.Progress {
     void printSummary() {
         if (json) {
             ObjectNode line = JsonNodeFactory.instance.objectNode();
-            line.put("keys", lookedAt);
+            line.put("keys", scannedCount);
             for (Outcome outcome : Outcome.values()) {
                 line.put(name(outcome), count(outcome));
             }
@@ -94,7 +94,7 @@ final class RewindReport implements PointInTimeRestore.Progress {
                     Locale.ROOT,
                     "%,d keys scanned: %,d changes planned, %,d made, %,d overtaken by writes, %,d"
                             + " impossible%n",
-                    lookedAt,
+                    scannedCount,
                     count(Outcome.PLANNED),
                     count(Outcome.MADE),
                     count(Outcome.OVERTAKEN),

@@ -87,11 +87,6 @@ public final class BrokerServer implements AutoCloseable {
         return Uuid.randomUuid().toString();
     }
 
-    /** Waits until the broker has stopped. */
-    public void awaitShutdown() {
-        server.awaitShutdown();
-    }
-
     /** Shuts down gracefully, flushing the logs and marking them clean. */
     @Override
     public void close() {

@@ -154,10 +154,6 @@ public final class ChildProcess implements AutoCloseable {
         return ProcessProgress.describe(process.toHandle());
     }
 
-    public Spec spec() {
-        return spec;
-    }
-
     public long pid() {
         return process.pid();
     }

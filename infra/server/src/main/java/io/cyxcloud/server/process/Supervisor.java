@@ -109,7 +109,7 @@ public final class Supervisor implements AutoCloseable {
         return process.pid();
     }
 
-    /** Kills a child like {@code kill -9}. It is not restarted until {@link #resume}. */
+    /** Kills a child like {@code kill -9}. It is not restarted automatically. */
     public void kill(String name) {
         ChildProcess process;
         synchronized (this) {
@@ -120,13 +120,6 @@ public final class Supervisor implements AutoCloseable {
         if (process != null) {
             process.kill();
         }
-    }
-
-    /** Restarts a killed child. */
-    public synchronized void resume(String name) throws IOException {
-        Child child = child(name);
-        child.shouldRun = true;
-        launch(child);
     }
 
     @Override

@@ -41,24 +41,6 @@ public final class ClusterView implements AutoCloseable {
         return placement.choose(chunk, storageClass);
     }
 
-    /**
-     * Blocks until at least {@code count} nodes accept shards.
-     *
-     * @return false on timeout
-     */
-    public synchronized boolean awaitNodes(int count, Duration timeout)
-            throws InterruptedException {
-        long endNs = System.nanoTime() + timeout.toNanos();
-        while (map.healthyCount() < count) {
-            long remainingMs = (endNs - System.nanoTime()) / 1_000_000;
-            if (remainingMs <= 0) {
-                return false;
-            }
-            wait(remainingMs);
-        }
-        return true;
-    }
-
     @Override
     public void close() {
         tail.close();
@@ -73,7 +55,6 @@ public final class ClusterView implements AutoCloseable {
         if (read.epoch() > map.epoch()) {
             map = read;
             placement = Placement.over(read);
-            notifyAll();
         }
     }
 }

@@ -84,11 +84,6 @@ public final class QueryServer implements AutoCloseable {
         this.tls.watchFiles(() -> server.updateSSLOptions(this.tls.server(), true));
     }
 
-    /** Returns the port on which the server listens. */
-    public int port() {
-        return server.actualPort();
-    }
-
     @Override
     public void close() {
         executor.close();

@@ -121,13 +121,4 @@ public final class ShardSlice {
     public BlockCrcs checksums() {
         return new BlockCrcs(crcs);
     }
-
-    public int blockCount() {
-        return crcs.length;
-    }
-
-    /** Returns the CRC32C of the block at {@code index} within this slice. */
-    public int crc(int index) {
-        return crcs[index];
-    }
 }

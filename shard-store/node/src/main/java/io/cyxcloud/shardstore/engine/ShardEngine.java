@@ -365,10 +365,6 @@ public final class ShardEngine implements AutoCloseable {
         return gate.count();
     }
 
-    public EngineConfig config() {
-        return config;
-    }
-
     /**
      * Returns the end of the log when the engine was opened, which is where {@link #replay} stops.
      */

@@ -77,11 +77,6 @@ public final class DiskSegmentFiles implements SegmentFiles {
         this.direct = direct && DIRECT.isPresent() && supportsDirectWrites(directory);
     }
 
-    /** Returns whether writes bypass the page cache. */
-    boolean isDirect() {
-        return direct;
-    }
-
     private static Optional<OpenOption> directOption() {
         try {
             Class<?> options = Class.forName("com.sun.nio.file.ExtendedOpenOption");
