@@ -17,7 +17,9 @@
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <executions><execution><id>fixtures</id><goals><goal>test-jar</goal></goals></execution></executions>
+        <executions><execution><id>fixtures</id><goals><goal>test-jar</goal></goals>
+          <configuration><excludes><exclude>logback-test.xml</exclude></excludes></configuration>
+        </execution></executions>
       </plugin>
     </plugins>
   </build>

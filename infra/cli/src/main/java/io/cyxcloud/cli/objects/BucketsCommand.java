@@ -42,8 +42,8 @@ public final class BucketsCommand {
                     "Restore a bucket's objects to a point in time within the history window.",
             footer = {
                 "Deleted or overwritten objects are written again as new versions with the same"
-                    + " data, metadata and tags. Objects added since then are deleted. Keys written"
-                    + " during the restore are left unchanged. The command is safe to repeat.",
+                        + " data, metadata and tags. Objects added since then are deleted. Keys written"
+                        + " during the restore are left unchanged. The command is safe to repeat.",
                 "Exit code: 0 if everything was restored (or would be, with --dry-run); 1 if the"
                         + " restore failed or is incomplete."
             })

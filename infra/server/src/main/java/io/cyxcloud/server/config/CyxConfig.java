@@ -165,7 +165,7 @@ public record CyxConfig(
                     int port,
             @Doc(
                             "maximum concurrent connections to nodes; one node may use an eighth of"
-                                + " them. Each buffers up to 256 KiB while one end is not reading")
+                                    + " them. Each buffers up to 256 KiB while one end is not reading")
                     @Default("2048")
                     @Range(min = 1, max = 100_000)
                     int connectionsMax) {}
@@ -192,8 +192,8 @@ public record CyxConfig(
                     int threads,
             @Doc(
                             "off-heap memory for the state stores, at least 48MiB; 0: 1/32 of the"
-                                + " machine's or container's memory, or 48MiB if the process also"
-                                + " runs other roles")
+                                    + " machine's or container's memory, or 48MiB if the process also"
+                                    + " runs other roles")
                     @Default("0")
                     ByteSize cache,
             @Doc("rack of this instance; standbys are placed in other racks where possible")
@@ -277,8 +277,8 @@ public record CyxConfig(
                     ByteSize rebalanceLinkBytesPerHour,
             @Doc(
                             "rebalancing starts when a node's utilization differs from the"
-                                + " cluster's by this many percentage points, and stops at half of"
-                                + " that")
+                                    + " cluster's by this many percentage points, and stops at half of"
+                                    + " that")
                     @Default("5")
                     @Range(min = 1, max = 50)
                     int rebalanceSkewPercent) {}
@@ -488,7 +488,7 @@ public record CyxConfig(
                     ByteSize nodeCapacity,
             @Doc(
                             "number of storage nodes, spread over the datacenters; can only be"
-                                + " increased once there is data. Class STANDARD needs at least 14")
+                                    + " increased once there is data. Class STANDARD needs at least 14")
                     @Default("14")
                     @Range(min = 6, max = 200)
                     int nodes,
