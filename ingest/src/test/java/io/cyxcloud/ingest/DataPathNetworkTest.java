@@ -44,9 +44,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the data path with RS(4,2) over mutual TLS against six nodes with real disks. */
 class DataPathNetworkTest {
+    /**
+     * A node that lags by an eighth of the budget gets no more shards. The budget is large enough
+     * that a whole test body stays below that limit, so a slow handshake cannot drop a shard.
+     */
     private static final IngestConfig CONFIG =
             new IngestConfig(
-                    new ChunkSizing.Fixed(1 << 20), 16 << 10, 32L << 20, 3, 2, 10_000, 20, 1_000);
+                    new ChunkSizing.Fixed(1 << 20), 16 << 10, 96L << 20, 3, 2, 10_000, 20, 1_000);
 
     @TempDir private Path directory;
     private final Random random = new Random(Seeds.next());
