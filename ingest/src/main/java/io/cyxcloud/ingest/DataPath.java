@@ -6,6 +6,7 @@ import io.cyxcloud.ingest.api.ShardRebuilder;
 import io.cyxcloud.ingest.api.StreamReader;
 import io.cyxcloud.ingest.api.StreamWriter;
 import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.ingest.read.ChunkReader;
 import io.cyxcloud.ingest.read.LabelReader;
 import io.cyxcloud.ingest.read.PrefetchingReader;
 import io.cyxcloud.ingest.rebuild.FetchingRebuilder;
@@ -13,6 +14,7 @@ import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardFailureReporter;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.shards.Workspace;
+import io.cyxcloud.ingest.write.ChunkWriter;
 import io.cyxcloud.ingest.write.PipelinedWriter;
 
 /**
@@ -21,7 +23,7 @@ import io.cyxcloud.ingest.write.PipelinedWriter;
  */
 public final class DataPath {
     private final Workspace workspace;
-    private final StreamWriter writer;
+    private final PipelinedWriter writer;
     private final PrefetchingReader reader;
     private final InlineBodies inlineBodies;
 
@@ -71,6 +73,16 @@ public final class DataPath {
 
     public StreamReader reader() {
         return reader;
+    }
+
+    /** Returns the writer of chunks whose bytes are already encrypted. */
+    public ChunkWriter chunkWriter() {
+        return writer.chunks();
+    }
+
+    /** Returns the reader of chunks stored by {@link #chunkWriter}. */
+    public ChunkReader chunkReader() {
+        return reader.chunks();
     }
 
     /** Returns the reader of the stream labels stored in chunks, used to recover lost metadata. */

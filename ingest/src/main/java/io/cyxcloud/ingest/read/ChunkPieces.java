@@ -31,7 +31,7 @@ public final class ChunkPieces implements AutoCloseable {
      *
      * @param offset relative to the first byte of the first range
      */
-    void copy(int offset, byte[] into, int length) {
+    public void copy(int offset, byte[] into, int length) {
         int at = offset;
         int done = 0;
         for (int i = 0; done < length; i++) {

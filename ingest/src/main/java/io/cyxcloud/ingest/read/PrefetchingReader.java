@@ -59,6 +59,11 @@ public final class PrefetchingReader implements StreamReader {
         return new PrefetchingReader(config, ring, choice.of(ring), parts);
     }
 
+    /** Returns a reader of one-stripe chunks that shares this reader's state. */
+    public ChunkReader chunks() {
+        return new ChunkReader(parts);
+    }
+
     /** Returns a reader for the stream labels stored in chunks. */
     public LabelReader labels() {
         return new LabelReader(parts, new LabelCipher(ring));

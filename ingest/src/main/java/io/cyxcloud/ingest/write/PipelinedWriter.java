@@ -109,6 +109,11 @@ public final class PipelinedWriter implements StreamWriter {
         this.parts = parts;
     }
 
+    /** Returns a writer of one-stripe chunks that shares this writer's state. */
+    public ChunkWriter chunks() {
+        return new ChunkWriter(directory, workspace, parts, config.leaseMs());
+    }
+
     @Override
     public StreamWriter with(KeyChoice choice) {
         return new PipelinedWriter(
@@ -195,7 +200,10 @@ public final class PipelinedWriter implements StreamWriter {
             int chunkSizeBytes = sizes.sizeBytes(chunkCount);
             Stripe stripe =
                     Stripe.acquire(
-                            workspace, scheme, feed.upcomingBytesMax(chunkSizeBytes), tailBytes);
+                            workspace,
+                            scheme,
+                            new ChunkGeometry(feed.upcomingBytesMax(chunkSizeBytes), 1, tailBytes)
+                                    .chunkBytes());
             ChunkPush push;
             try {
                 feed.whenPaused(stripe::pause);
@@ -204,7 +212,7 @@ public final class PipelinedWriter implements StreamWriter {
                     cipher.encrypt(segment++, feed.ended(), plain, encrypted.clear());
                     stripe.append(encrypted.array(), encrypted.position());
                 }
-                stripe.end(plan.label(), feed.ended());
+                stripe.end(LabelFooter.tail(plan.label(), stripe.plainBytes(), feed.ended()));
                 ChunkId chunk = new ChunkId(plan.stream(), chunkCount++);
                 push =
                         new ChunkPush(
@@ -227,7 +235,7 @@ public final class PipelinedWriter implements StreamWriter {
         return chunkCount;
     }
 
-    private static void await(CompletableFuture<@Nullable Void> quorumReached)
+    static void await(CompletableFuture<@Nullable Void> quorumReached)
             throws InterruptedIOException {
         try {
             quorumReached.get();
@@ -241,7 +249,7 @@ public final class PipelinedWriter implements StreamWriter {
         }
     }
 
-    private static void requireQuorum(ChunkTarget target, StorageClass storageClass) {
+    static void requireQuorum(ChunkTarget target, StorageClass storageClass) {
         int quorum = storageClass.scheme().writeQuorum();
         if (target.usableCount() < quorum) {
             if (target.usableCount() + target.fullCount() >= quorum) {

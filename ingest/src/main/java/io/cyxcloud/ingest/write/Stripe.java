@@ -3,7 +3,6 @@ package io.cyxcloud.ingest.write;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.ingest.core.ChunkGeometry;
-import io.cyxcloud.ingest.core.LabelFooter;
 import io.cyxcloud.ingest.erasure.core.ErasureCode;
 import io.cyxcloud.ingest.shards.ByteBudget;
 import io.cyxcloud.ingest.shards.Workspace;
@@ -46,6 +45,7 @@ final class Stripe implements AutoCloseable {
     private boolean filling = true;
     private int plainBytes;
     private byte[] tail = {};
+    private int chunkBytes;
     private int shardBytes;
 
     private Stripe(
@@ -61,15 +61,11 @@ final class Stripe implements AutoCloseable {
     /**
      * Blocks until memory for a chunk is available, and returns an empty stripe.
      *
-     * @param plainBytesMax the maximum plaintext length
-     * @param tailBytes the length of the label and footer
+     * @param chunkBytesMax the maximum length, including the tail
      */
-    static Stripe acquire(
-            Workspace workspace, RedundancyScheme scheme, int plainBytesMax, int tailBytes)
+    static Stripe acquire(Workspace workspace, RedundancyScheme scheme, int chunkBytesMax)
             throws InterruptedIOException {
-        int capacity =
-                new ChunkGeometry(plainBytesMax, scheme.dataShards(), tailBytes).shardBytes()
-                        * scheme.totalShards();
+        int capacity = Math.ceilDiv(chunkBytesMax, scheme.dataShards()) * scheme.totalShards();
         ByteBudget.Lease lease = workspace.budget().acquire(capacity);
         try {
             return new Stripe(workspace, scheme, capacity, lease);
@@ -124,27 +120,23 @@ final class Stripe implements AutoCloseable {
         return plainBytes;
     }
 
-    /**
-     * Finishes filling the stripe.
-     *
-     * @param label the stream's encrypted label; empty if there is none
-     * @param last whether this is the stream's last chunk
-     */
-    void end(Bytes label, boolean last) throws InterruptedIOException {
+    ByteBuf content() {
+        return content;
+    }
+
+    /** Finishes filling the stripe with the bytes that end the last data shard. */
+    void end(byte[] lastBytes) throws InterruptedIOException {
         if (content.capacity() < capacity) {
             resume();
         }
         filling = false;
-        tail = LabelFooter.tail(label, plainBytes, last);
+        tail = lastBytes;
+        chunkBytes = content.writerIndex() + tail.length;
     }
 
     /** Returns the chunk length without padding. */
     int chunkBytes() {
-        return geometry().chunkBytes();
-    }
-
-    private ChunkGeometry geometry() {
-        return new ChunkGeometry(plainBytes, scheme.dataShards(), tail.length);
+        return chunkBytes;
     }
 
     int shardBytes() {
@@ -157,10 +149,8 @@ final class Stripe implements AutoCloseable {
 
     /** Pads the data, computes the parity, and returns the shard hashes in shard order. */
     List<Bytes> encode() {
-        ChunkGeometry geometry = geometry();
-        assert content.writerIndex() == geometry.encryptedBytes();
-        shardBytes = geometry.shardBytes();
-        content.writeZero(shardBytes * scheme.dataShards() - geometry.chunkBytes());
+        shardBytes = Math.ceilDiv(chunkBytes, scheme.dataShards());
+        content.writeZero(shardBytes * scheme.dataShards() - chunkBytes);
         content.writeBytes(tail);
         content.writerIndex(shardBytes * scheme.totalShards());
         MemorySegment all = MemorySegment.ofBuffer(content.nioBuffer());
