@@ -22,7 +22,6 @@ import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.cyxcloud.shardstore.server.ServerLimits;
 import io.cyxcloud.shardstore.server.ShardServer;
-import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
@@ -63,8 +62,8 @@ final class RealNode implements ShardHandler, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> put(
-            PeerIdentity from, ShardId id, ByteBuf payload, Bytes blake3) {
-        return engine.put(id, payload, blake3);
+            PeerIdentity from, ShardId id, ShardSlice shard, Bytes blake3) {
+        return engine.put(id, shard.blocks(), blake3);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.cyxcloud.shardstore.protocol.ShardUpload;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.Map;
@@ -98,6 +99,27 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
     @Override
     public CompletableFuture<Void> put(NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
         return track(node, transport.put(node, id, payload, blake3));
+    }
+
+    @Override
+    public ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax) {
+        ShardUpload upload = transport.open(node, id, lengthBytesMax);
+        return new ShardUpload() {
+            @Override
+            public CompletableFuture<Void> write(ByteBuf bytes) {
+                return track(node, upload.write(bytes));
+            }
+
+            @Override
+            public CompletableFuture<Void> finish(Bytes blake3) {
+                return track(node, upload.finish(blake3));
+            }
+
+            @Override
+            public void abort() {
+                upload.abort();
+            }
+        };
     }
 
     @Override

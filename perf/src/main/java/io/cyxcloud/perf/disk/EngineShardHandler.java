@@ -10,7 +10,6 @@ import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.protocol.ShardStat;
-import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -30,8 +29,8 @@ final class EngineShardHandler implements ShardHandler, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> put(
-            PeerIdentity from, ShardId id, ByteBuf payload, Bytes blake3) {
-        return engine.put(id, payload, blake3);
+            PeerIdentity from, ShardId id, ShardSlice shard, Bytes blake3) {
+        return engine.put(id, shard.blocks(), blake3);
     }
 
     @Override

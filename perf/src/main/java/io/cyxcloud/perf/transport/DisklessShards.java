@@ -26,8 +26,8 @@ final class DisklessShards implements ShardHandler {
 
     @Override
     public CompletableFuture<Void> put(
-            PeerIdentity from, ShardId id, ByteBuf payload, Bytes blake3) {
-        payload.release();
+            PeerIdentity from, ShardId id, ShardSlice shard, Bytes blake3) {
+        shard.blocks().release();
         return DONE;
     }
 

@@ -5,6 +5,7 @@ import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.shardstore.protocol.BufferedUpload;
 import io.cyxcloud.shardstore.protocol.Frame;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.NodeReport;
@@ -15,6 +16,7 @@ import io.cyxcloud.shardstore.protocol.ShardLimits;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.cyxcloud.shardstore.protocol.ShardUpload;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -104,6 +106,16 @@ public final class ShardClient implements AutoCloseable {
                                     + " bytes"));
         }
         return submit(node, endpoint, new PutRequest(id, payload, blake3));
+    }
+
+    /**
+     * Starts streaming a shard. Nothing is sent before the first write.
+     *
+     * @param lengthBytesMax 1 to {@link ShardLimits#SHARD_SIZE_BYTES_MAX}; the shard may be shorter
+     */
+    public ShardUpload open(NodeId node, NodeEndpoint endpoint, ShardId id, int lengthBytesMax) {
+        return new BufferedUpload(
+                lengthBytesMax, (bytes, blake3) -> put(node, endpoint, id, bytes, blake3));
     }
 
     /**

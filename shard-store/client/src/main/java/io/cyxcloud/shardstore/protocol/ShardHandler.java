@@ -2,23 +2,36 @@ package io.cyxcloud.shardstore.protocol;
 
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ShardId;
-import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The storage operations behind a shard server. Methods are called concurrently on event loops and
- * must not block. The server has already checked the caller's role. Futures should fail with a
- * {@link ShardException}; other exceptions are treated as UNAVAILABLE.
+ * The storage operations behind a shard server. Methods are called concurrently, on event loops or
+ * on the threads of clients in the same process, and must not block. The server has already checked
+ * the caller's role. Futures should fail with a {@link ShardException}; other exceptions are
+ * treated as UNAVAILABLE.
  */
 public interface ShardHandler {
     /**
      * Stores a shard. The future completes when the shard is durable.
      *
-     * @param payload the entire shard in direct, possibly pooled memory; the handler owns one
-     *     reference and must release it before the future completes
-     * @param blake3 the sender's hash; the handler verifies it and fails with CORRUPT on a mismatch
+     * @param shard the entire shard with verified checksums, in possibly pooled memory; the handler
+     *     owns one reference of its blocks and must release it before the future completes
+     * @param blake3 the sender's hash, to be stored with the shard
      */
-    CompletableFuture<Void> put(PeerIdentity from, ShardId id, ByteBuf payload, Bytes blake3);
+    CompletableFuture<Void> put(PeerIdentity from, ShardId id, ShardSlice shard, Bytes blake3);
+
+    /**
+     * Starts receiving a shard in pieces. Failures are reported through the receiver's futures. The
+     * default collects the whole shard in memory and calls {@link #put}.
+     *
+     * @param lengthBytesMax 1 to {@link ShardLimits#SHARD_SIZE_BYTES_MAX}; the shard may be shorter
+     */
+    default ShardReceiver open(PeerIdentity from, ShardId id, int lengthBytesMax) {
+        return new BufferedUpload(
+                        lengthBytesMax,
+                        (bytes, blake3) -> put(from, id, ShardSlice.of(bytes, 0), blake3))
+                .asReceiver();
+    }
 
     /**
      * Reads the blocks that cover a range. Fails with NOT_FOUND if the shard is absent, CORRUPT on

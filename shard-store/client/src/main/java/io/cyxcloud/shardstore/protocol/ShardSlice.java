@@ -36,6 +36,11 @@ public final class ShardSlice {
         this.crcs = crcs;
     }
 
+    /** Computes the checksums of the readable bytes and takes over one reference of them. */
+    public static ShardSlice of(ByteBuf blocks, int firstBlock) {
+        return new ShardSlice(blocks, firstBlock, crcsOf(blocks));
+    }
+
     /** Returns the index of the block that contains byte {@code offset}. */
     public static int firstBlockOf(int offset) {
         return offset / ShardLimits.BLOCK_SIZE_BYTES;

@@ -76,7 +76,8 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> put(
-            PeerIdentity from, ShardId id, ByteBuf payload, Bytes blake3) {
+            PeerIdentity from, ShardId id, ShardSlice shard, Bytes blake3) {
+        ByteBuf payload = shard.blocks();
         if (disks.isSaturated()) {
             payload.release();
             return CompletableFuture.failedFuture(

@@ -9,9 +9,9 @@ import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardHandler;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.shardstore.protocol.ShardReceiver;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.protocol.ShardStat;
-import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 
@@ -20,11 +20,48 @@ record InstrumentedShardHandler(ShardHandler shards, OperationListener listener)
         implements ShardHandler {
     @Override
     public CompletableFuture<Void> put(
-            PeerIdentity from, ShardId id, ByteBuf payload, Bytes blake3) {
+            PeerIdentity from, ShardId id, ShardSlice shard, Bytes blake3) {
         long startNs = System.nanoTime();
-        int sizeBytes = payload.readableBytes();
+        int sizeBytes = shard.blocks().readableBytes();
         return observe(
-                ShardOperation.PUT, startNs, shards.put(from, id, payload, blake3), _ -> sizeBytes);
+                ShardOperation.PUT, startNs, shards.put(from, id, shard, blake3), _ -> sizeBytes);
+    }
+
+    @Override
+    public ShardReceiver open(PeerIdentity from, ShardId id, int lengthBytesMax) {
+        return new Receiver(shards.open(from, id, lengthBytesMax));
+    }
+
+    /** Reports an upload as one put, when it is finished or aborted after a failed write. */
+    private final class Receiver implements ShardReceiver {
+        private final ShardReceiver receiver;
+        private CompletableFuture<Void> lastWrite = CompletableFuture.completedFuture(null);
+        private int sizeBytes;
+
+        Receiver(ShardReceiver receiver) {
+            this.receiver = receiver;
+        }
+
+        @Override
+        public CompletableFuture<Void> write(ShardSlice piece) {
+            sizeBytes += piece.blocks().readableBytes();
+            lastWrite = receiver.write(piece);
+            return lastWrite;
+        }
+
+        @Override
+        public CompletableFuture<Void> finish(Bytes blake3) {
+            return observe(
+                    ShardOperation.PUT, System.nanoTime(), receiver.finish(blake3), _ -> sizeBytes);
+        }
+
+        @Override
+        public void abort() {
+            if (lastWrite.isCompletedExceptionally()) {
+                var _ = observe(ShardOperation.PUT, System.nanoTime(), lastWrite, _ -> 0);
+            }
+            receiver.abort();
+        }
     }
 
     @Override

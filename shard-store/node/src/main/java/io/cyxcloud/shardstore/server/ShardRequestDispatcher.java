@@ -153,7 +153,13 @@ final class ShardRequestDispatcher {
         request.putBuffer = null;
         invokeHandler(
                 request,
-                () -> scope.handler().put(peer, upload.shard, upload.payload, upload.blake3),
+                () ->
+                        scope.handler()
+                                .put(
+                                        peer,
+                                        upload.shard,
+                                        ShardSlice.of(upload.payload, 0),
+                                        upload.blake3),
                 _ -> finish(request, new Frame.PutOk(request.id)),
                 _ -> {});
     }

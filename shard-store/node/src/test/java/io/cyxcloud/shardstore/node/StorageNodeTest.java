@@ -29,6 +29,7 @@ import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardHandler;
+import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.server.ServerLimits;
 import io.cyxcloud.shardstore.server.ServerStats;
 import io.netty.buffer.ByteBuf;
@@ -172,7 +173,7 @@ final class StorageNodeTest {
     private void put(int number) {
         ByteBuf payload = Unpooled.directBuffer().writeBytes(bytes(number));
         Bytes hash = Blake3.hash(bytes(number));
-        listener.handler.put(GATEWAY, shard(number), payload, hash).join();
+        listener.handler.put(GATEWAY, shard(number), ShardSlice.of(payload, 0), hash).join();
     }
 
     private ShardFailure getFailure(int number) {

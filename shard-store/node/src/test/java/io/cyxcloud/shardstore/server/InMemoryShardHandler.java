@@ -43,7 +43,8 @@ public final class InMemoryShardHandler implements ShardHandler {
 
     @Override
     public CompletableFuture<Void> put(
-            PeerIdentity from, ShardId id, ByteBuf payload, Bytes blake3) {
+            PeerIdentity from, ShardId id, ShardSlice shard, Bytes blake3) {
+        ByteBuf payload = shard.blocks();
         return gate.handleAsync(
                 (_, _) -> {
                     try {
