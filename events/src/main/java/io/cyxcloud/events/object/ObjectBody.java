@@ -1,17 +1,78 @@
 package io.cyxcloud.events.object;
 
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.WrappedKey;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The content of an object or a part, or a reference to it. */
 public sealed interface ObjectBody {
     /** Returns the plaintext length. */
     long lengthBytes();
 
-    /** The encrypted content of a small object, stored in the log itself. */
+    /**
+     * Returns the pack or the first stream, or null if there is none. Stream ids are never reused,
+     * so this identifies the location of a version's bytes.
+     */
+    default @Nullable StreamId firstStream() {
+        return switch (this) {
+            case Inline _ -> null;
+            case Packed packed -> packed.pack();
+            case Streamed(var streams) -> streams.isEmpty() ? null : streams.getFirst().stream();
+        };
+    }
+
+    /**
+     * The encrypted content of a small object, stored in the log itself.
+     *
+     * @param ciphertext empty in events and in stored rows; the command has the bytes
+     */
     record Inline(WrappedKey key, Bytes ciphertext, long lengthBytes) implements ObjectBody {}
+
+    /**
+     * Content stored as one entry of a pack. It is encrypted like an inline body, so its ciphertext
+     * can be moved without any key. Each entry is committed, or relocated to, at most once.
+     *
+     * @param index zero-based number of the entry
+     * @param offsetBytes offset of the ciphertext in the pack's chunk
+     * @param lengthBytes plaintext length
+     * @param key the object's own data key
+     * @param leaseEndMs log time after which a commit of the entry is rejected, Unix ms
+     */
+    record Packed(
+            StreamId pack,
+            int index,
+            int offsetBytes,
+            long lengthBytes,
+            WrappedKey key,
+            long leaseEndMs,
+            PackShape shape)
+            implements ObjectBody {
+        public Packed {
+            if (index < 0
+                    || index >= shape.entryCount()
+                    || offsetBytes < 0
+                    || lengthBytes < 0
+                    || lengthBytes > (long) shape.lengthBytes() - offsetBytes) {
+                throw new IllegalArgumentException(
+                        "entry %d of %d bytes at offset %d is outside %s"
+                                .formatted(index, lengthBytes, offsetBytes, shape));
+            }
+        }
+
+        /** Returns the pack's only chunk. */
+        public ChunkId chunk() {
+            return new ChunkId(pack, 0);
+        }
+
+        /** Returns this body with another lease end, Unix ms. */
+        public Packed withLease(long endMs) {
+            return new Packed(pack, index, offsetBytes, lengthBytes, key, endMs, shape);
+        }
+    }
 
     /**
      * Content stored as streams on storage nodes: one stream for a simple PUT, or one per part for

@@ -7,9 +7,11 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.Retention;
+import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -181,6 +183,23 @@ public sealed interface ObjectCommand {
             VersionId expectedVersion,
             @Nullable Acl acl,
             long atMs)
+            implements ForVersion {}
+
+    /**
+     * Replaces the location of a version's bytes if they are still at the expected location.
+     * Nothing that a client can see changes. The sender vouches for the content.
+     *
+     * @param version the target version, which may exist only in the history
+     * @param from the {@link ObjectBody#firstStream} of the body to replace
+     * @param body the same content at its new location; never inline
+     */
+    record RelocateData(
+            CommandId commandId,
+            BucketId bucket,
+            String key,
+            ExactVersion version,
+            @Nullable StreamId from,
+            ObjectBody body)
             implements ForVersion {}
 
     record StartUpload(

@@ -135,6 +135,21 @@ public sealed interface ObjectEvent {
             long atMs)
             implements ObjectEvent {}
 
+    /**
+     * A version's bytes moved to another location. Nothing that a client can see has changed.
+     *
+     * @param removed whether the version exists only in the history; its sequence may then belong
+     *     to another version by now
+     */
+    record DataRelocated(
+            BucketId bucket,
+            String key,
+            VersionId version,
+            long sequence,
+            boolean removed,
+            ObjectBody body)
+            implements ObjectEvent {}
+
     record UploadStarted(
             CommandId commandId,
             BucketId bucket,

@@ -3,6 +3,7 @@ package io.cyxcloud.events.query;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.NodeId;
@@ -207,6 +208,73 @@ public sealed interface MetadataQuery {
         @Override
         public MetadataTable table() {
             return MetadataTable.CHUNKS;
+        }
+    }
+
+    /** A query of the packer. A page has at most {@link #COUNT_MAX} items. */
+    sealed interface RelocationQuery extends MetadataQuery {
+        int COUNT_MAX = 1_000;
+
+        private static void checkCount(int count) {
+            if (count < 1 || count > COUNT_MAX) {
+                throw new IllegalArgumentException(count + " items: expected 1..1000");
+            }
+        }
+
+        @Override
+        default MetadataTable table() {
+            return this instanceof FindPacks || this instanceof FindPackMembers
+                    ? MetadataTable.CHUNKS
+                    : MetadataTable.OBJECTS;
+        }
+    }
+
+    /**
+     * Requests one page of the partition's non-empty inline versions, oldest first. Not
+     * linearizable.
+     *
+     * @param beforeMs only versions modified before this time, Unix ms
+     * @param after cursor from the previous page; empty for the first page
+     */
+    record FindInlineVersions(int partition, long beforeMs, Bytes after, int countMax)
+            implements RelocationQuery {
+        public FindInlineVersions {
+            RelocationQuery.checkCount(countMax);
+        }
+    }
+
+    /** Requests the versions of those members whose bytes are still in their pack. */
+    record FindPackedVersions(int partition, List<PackMember> members) implements RelocationQuery {
+        public FindPackedVersions {
+            members = List.copyOf(members);
+            RelocationQuery.checkCount(members.size());
+        }
+    }
+
+    /**
+     * Requests one page of the packs to compact for a reason, oldest first. Not linearizable.
+     *
+     * @param beforeMs only packs for which the reason applied before this time, Unix ms
+     * @param after cursor from the previous page; empty for the first page
+     */
+    record FindPacks(
+            int partition, CompactionReason reason, long beforeMs, Bytes after, int countMax)
+            implements RelocationQuery {
+        public FindPacks {
+            RelocationQuery.checkCount(countMax);
+        }
+    }
+
+    /**
+     * Requests one page of the members of some packs. Not linearizable.
+     *
+     * @param after cursor from the previous page; empty for the first page
+     */
+    record FindPackMembers(int partition, List<StreamId> packs, Bytes after)
+            implements RelocationQuery {
+        public FindPackMembers {
+            packs = List.copyOf(packs);
+            RelocationQuery.checkCount(packs.size());
         }
     }
 

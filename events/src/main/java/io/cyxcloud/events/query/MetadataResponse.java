@@ -9,6 +9,7 @@ import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.MarkerRow;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.SettingRow;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DeletionId;
 import java.util.List;
@@ -121,6 +122,40 @@ public sealed interface MetadataResponse {
             implements MetadataResponse {
         public HeldShardsResponse {
             shards = List.copyOf(shards);
+        }
+    }
+
+    /**
+     * One page of versions whose bytes can be relocated.
+     *
+     * @param next cursor for the next page; empty on the last page
+     */
+    record StoredVersionsResponse(List<StoredVersion> versions, Bytes next)
+            implements MetadataResponse {
+        public StoredVersionsResponse {
+            versions = List.copyOf(versions);
+        }
+    }
+
+    /**
+     * One page of packs to compact, oldest first.
+     *
+     * @param next cursor for the next page; empty on the last page
+     */
+    record PacksResponse(List<PackCandidate> packs, Bytes next) implements MetadataResponse {
+        public PacksResponse {
+            packs = List.copyOf(packs);
+        }
+    }
+
+    /**
+     * One page of pack members, grouped by pack.
+     *
+     * @param next cursor for the next page; empty on the last page
+     */
+    record PackMembersResponse(List<PackMember> members, Bytes next) implements MetadataResponse {
+        public PackMembersResponse {
+            members = List.copyOf(members);
         }
     }
 

@@ -120,6 +120,8 @@ public final class ObjectBodies {
                     sink.write(
                             Unpooled.wrappedBuffer(
                                     backend.inline().decrypt(inline), (int) offset, (int) length));
+            case ObjectBody.Packed _ ->
+                    throw new IllegalStateException("cannot read a packed body");
             case ObjectBody.Streamed streamed ->
                     backend.reader().read(streamed.streams(), offset, length, sink);
         }

@@ -3,11 +3,15 @@ package io.cyxcloud.cli.objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
+import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
@@ -51,11 +55,19 @@ record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object even
     /** Returns the streams that this event commits. */
     List<StreamId> streams() {
         return switch (event) {
-            case ObjectCommitted(_, _, _, var version, _, _, _)
-                    when version.body() instanceof Streamed streamed ->
-                    streamed.streams().stream().map(StreamManifest::stream).toList();
+            case ObjectCommitted committed -> streams(committed.version().body());
+            case DataRelocated moved -> streams(moved.body());
             case PartCommitted(_, _, _, var part) -> List.of(part.stream().stream());
             default -> List.of();
+        };
+    }
+
+    private static List<StreamId> streams(ObjectBody body) {
+        return switch (body) {
+            case Inline _ -> List.of();
+            case Packed packed -> List.of(packed.pack());
+            case Streamed streamed ->
+                    streamed.streams().stream().map(StreamManifest::stream).toList();
         };
     }
 
@@ -90,6 +102,10 @@ record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object even
                             + (of.legalHold() ? "on: " : "off: ")
                             + version(of.sequence(), of.version());
             case ObjectAclSet of -> "ACL changed: " + version(of.sequence(), of.version());
+            case DataRelocated of ->
+                    "data moved to %s: %s"
+                            .formatted(
+                                    of.body().firstStream(), version(of.sequence(), of.version()));
             case UploadStarted of -> "upload started: " + of.upload();
             case PartCommitted of ->
                     String.format(

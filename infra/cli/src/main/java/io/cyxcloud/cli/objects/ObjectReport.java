@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.state.ObjectRow;
@@ -37,6 +38,18 @@ record ObjectReport(String bucket, String key, ObjectRow row, List<ChunkLocation
         switch (version.body()) {
             case Inline _ ->
                     line(out, "bytes", "inline in the log and the metadata stores: no shards");
+            case Packed packed -> {
+                line(
+                        out,
+                        "bytes",
+                        String.format(
+                                Locale.ROOT,
+                                "entry %d of %d in a pack, at offset %,d",
+                                packed.index() + 1,
+                                packed.shape().entryCount(),
+                                packed.offsetBytes()));
+                chunks.forEach(chunk -> line(out, "chunk", text(chunk)));
+            }
             case Streamed _ -> chunks.forEach(chunk -> line(out, "chunk", text(chunk)));
         }
         return out.toString();

@@ -6,6 +6,7 @@ import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.ObjectRow;
@@ -192,6 +193,7 @@ public final class ObjectsCommand {
     private static List<ChunkLocation> chunks(Metadata metadata, ObjectRow row) {
         return switch (row.version().body()) {
             case Inline _ -> List.of();
+            case Packed packed -> metadata.chunks(packed.pack(), 0, 1);
             case Streamed streamed ->
                     streamed.streams().stream()
                             .flatMap(stream -> chunks(metadata, stream).stream())

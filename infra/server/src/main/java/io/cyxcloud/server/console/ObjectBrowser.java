@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.query.ListQuery;
@@ -156,6 +157,7 @@ final class ObjectBrowser {
                     json.putObject("body")
                             .put("kind", "inline")
                             .put("encryptedBytes", inline.ciphertext().size());
+            case Packed packed -> json.set("body", packed(packed));
             case Streamed streamed -> json.set("body", streams(streamed, streamIndex, chunk));
         }
         return json;
@@ -196,6 +198,17 @@ final class ObjectBrowser {
         version.userMetadata().forEach(json.putObject("metadata")::put);
         version.checksums().forEach(json.putObject("checksums")::put);
         version.tags().forEach(json.putObject("tags")::put);
+        return json;
+    }
+
+    private ObjectNode packed(Packed body) {
+        ObjectNode json = JSON.objectNode();
+        json.put("kind", "packed")
+                .put("pack", body.pack().value().toString())
+                .put("entryCount", body.shape().entryCount())
+                .put("offsetBytes", body.offsetBytes());
+        ArrayNode chunks = json.putArray("chunks");
+        metadata.chunks(body.pack(), 0, 1).forEach(chunk -> chunks.add(chunk(chunk)));
         return json;
     }
 

@@ -127,6 +127,10 @@ function storageCard(body, parameters) {
     return card('Storage', el('p', {}, `Encrypted inline in the log (${number(body.encryptedBytes)} bytes): small objects have no shards.`));
   }
   const chunks = el('div', {}, body.chunks.map(shardMap));
+  if (body.kind === 'packed') {
+    return card('Shard locations', el('p', {class: 'quiet-text'},
+      `In a pack of ${plural(body.entryCount, 'object')}, at offset ${number(body.offsetBytes)}. Filled: data; outlined: parity.`), chunks);
+  }
   const next = el('button', {type: 'button'}, 'More chunks');
   let stream = body.streamIndex;
   let shown = body.chunks.length;

@@ -2,6 +2,7 @@ package io.cyxcloud.tools.audit;
 
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.query.ListedUpload;
@@ -116,7 +117,7 @@ final class BucketStreamScanner {
 
     private static Stream<StreamManifest> streams(ObjectBody body) {
         return switch (body) {
-            case Inline _ -> Stream.of();
+            case Inline _, Packed _ -> Stream.of();
             case Streamed streamed -> streamed.streams().stream();
         };
     }

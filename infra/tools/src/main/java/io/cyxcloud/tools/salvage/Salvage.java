@@ -1,11 +1,11 @@
 package io.cyxcloud.tools.salvage;
 
 import static java.util.Objects.requireNonNull;
-
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamManifest;
@@ -142,6 +142,7 @@ public final class Salvage implements AutoCloseable {
         try {
             switch (version.body()) {
                 case Streamed(List<StreamManifest> streams) -> write(version, streams, file);
+                case Packed _ -> throw new IllegalStateException("cannot read a packed body");
                 case Inline body ->
                         Files.write(
                                 file,

@@ -6,15 +6,20 @@ import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.query.BucketReply;
+import io.cyxcloud.events.query.CompactionReason;
 import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
+import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.PartPage;
 import io.cyxcloud.events.query.StoredSize;
+import io.cyxcloud.events.query.StoredVersion;
 import io.cyxcloud.events.query.UploadPage;
 import io.cyxcloud.events.query.UploadsQuery;
 import io.cyxcloud.events.query.VersionPage;
@@ -23,6 +28,7 @@ import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.SettingRow;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
@@ -192,6 +198,43 @@ public interface Metadata extends AutoCloseable {
      */
     HeldShardsResponse shardsOnNode(
             int partition, NodeId node, @Nullable ChunkId from, int chunksMax);
+
+    /** Returns the number of object partitions. */
+    int objectPartitions();
+
+    /**
+     * Returns a page of one object partition's existing, non-empty inline versions with their
+     * bytes, oldest first. A page ends after about 1 MiB. It may lack the latest writes.
+     *
+     * @param beforeMs only versions modified before this time, Unix ms
+     * @param after the previous page's cursor; empty for the first page
+     * @param countMax 1 to 1000
+     */
+    StoredVersionsResponse inlineVersions(int partition, long beforeMs, Bytes after, int countMax);
+
+    /**
+     * Returns a page of one chunk partition's packs to compact, oldest first. It may lag behind
+     * recent commands, and may be empty although it has a cursor.
+     *
+     * @param beforeMs only packs for which the reason applied before this time, Unix ms
+     * @param after the previous page's cursor; empty for the first page
+     * @param countMax 1 to 1000
+     */
+    PacksResponse packsToCompact(
+            int partition, CompactionReason reason, long beforeMs, Bytes after, int countMax);
+
+    /**
+     * Returns the versions whose bytes are in these packs now, including those that only the
+     * history needs. A pack is deleted after all of them are relocated. The latest commits may be
+     * missing. The caller bounds the result, which has up to a few thousand versions per pack.
+     */
+    List<StoredVersion> packMembers(List<StreamId> packs);
+
+    /**
+     * Appends the commands without waiting for each, and returns their outcomes in order. A
+     * repeated command is accepted. If the call throws, any of the commands may still take effect.
+     */
+    List<ObjectReply> relocate(List<RelocateData> commands);
 
     /**
      * Returns a view pinned to one bucket. Its calls fail if that bucket is deleted, even if the

@@ -10,6 +10,7 @@ import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectAcl;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectLegalHold;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectRetention;
@@ -167,6 +168,8 @@ final class FenceAwareWrites {
                             c.expectedVersion(),
                             c.acl(),
                             c.atMs());
+            case RelocateData _ ->
+                    throw new IllegalStateException("a fence does not reject relocations");
             case StartUpload c ->
                     new StartUpload(c.commandId(), to, c.key(), c.upload(), c.template(), c.atMs());
             case CommitPart c -> new CommitPart(c.commandId(), to, c.key(), c.upload(), c.part());

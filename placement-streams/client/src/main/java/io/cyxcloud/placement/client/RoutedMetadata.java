@@ -7,9 +7,11 @@ import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.query.BucketReply;
 import io.cyxcloud.events.query.BucketReply.BucketDone;
 import io.cyxcloud.events.query.BucketReply.BucketRejected;
+import io.cyxcloud.events.query.CompactionReason;
 import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.query.MetadataQuery;
@@ -17,8 +19,10 @@ import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataQuery.FindChunks;
 import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
 import io.cyxcloud.events.query.MetadataQuery.FindHistory;
+import io.cyxcloud.events.query.MetadataQuery.FindInlineVersions;
 import io.cyxcloud.events.query.MetadataQuery.FindObject;
 import io.cyxcloud.events.query.MetadataQuery.FindObjectAsOf;
+import io.cyxcloud.events.query.MetadataQuery.FindPacks;
 import io.cyxcloud.events.query.MetadataQuery.FindParts;
 import io.cyxcloud.events.query.MetadataQuery.FindSetting;
 import io.cyxcloud.events.query.MetadataQuery.FindStoredSize;
@@ -33,9 +37,11 @@ import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.query.MetadataResponse.HistoryResponse;
 import io.cyxcloud.events.query.MetadataResponse.ObjectPageResponse;
 import io.cyxcloud.events.query.MetadataResponse.ObjectResponse;
+import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
 import io.cyxcloud.events.query.MetadataResponse.PartsResponse;
 import io.cyxcloud.events.query.MetadataResponse.SettingResponse;
 import io.cyxcloud.events.query.MetadataResponse.StoredSizeResponse;
+import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.events.query.MetadataResponse.UploadPageResponse;
 import io.cyxcloud.events.query.MetadataResponse.VersionPageResponse;
 import io.cyxcloud.events.query.ObjectPage;
@@ -44,6 +50,7 @@ import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.PartPage;
 import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.query.StoredSize;
+import io.cyxcloud.events.query.StoredVersion;
 import io.cyxcloud.events.query.UploadPage;
 import io.cyxcloud.events.query.UploadsQuery;
 import io.cyxcloud.events.query.VersionPage;
@@ -51,6 +58,7 @@ import io.cyxcloud.events.query.VersionsQuery;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.SettingRow;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.NodeId;
@@ -356,6 +364,42 @@ public final class RoutedMetadata implements Metadata {
             int partition, NodeId node, @Nullable ChunkId from, int chunksMax) {
         FindHeldShards query = new FindHeldShards(partition, node, from, chunksMax);
         return client.query(query, HeldShardsResponse.class, Deadline.in(deadline));
+    }
+
+    @Override
+    public int objectPartitions() {
+        return commands.objectPartitions();
+    }
+
+    @Override
+    public StoredVersionsResponse inlineVersions(
+            int partition, long beforeMs, Bytes after, int countMax) {
+        var query = new FindInlineVersions(partition, beforeMs, after, countMax);
+        return client.query(query, StoredVersionsResponse.class, Deadline.in(deadline));
+    }
+
+    @Override
+    public PacksResponse packsToCompact(
+            int partition, CompactionReason reason, long beforeMs, Bytes after, int countMax) {
+        var query = new FindPacks(partition, reason, beforeMs, after, countMax);
+        return client.query(query, PacksResponse.class, Deadline.in(deadline));
+    }
+
+    @Override
+    public List<StoredVersion> packMembers(List<StreamId> packs) {
+        return new RelocationClient(client, commands, deadline).members(packs);
+    }
+
+    @Override
+    public List<ObjectReply> relocate(List<RelocateData> relocations) {
+        List<ObjectReply> replies =
+                new RelocationClient(client, commands, deadline).relocate(relocations);
+        for (ObjectReply reply : replies) {
+            if (reply instanceof ObjectRejected rejected) {
+                clock.advanceTo(rejected.logMs());
+            }
+        }
+        return replies;
     }
 
     @Override

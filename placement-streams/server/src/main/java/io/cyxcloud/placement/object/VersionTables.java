@@ -4,6 +4,7 @@ import io.cyxcloud.events.bucket.LifecycleRule;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
@@ -174,7 +175,7 @@ public final class VersionTables {
     /** Returns the row with its inline bytes loaded, if it has an inline body. */
     ObjectRow withBytes(BucketId bucket, String key, ObjectRow row) {
         return switch (row.version().body()) {
-            case Streamed _ -> row;
+            case Streamed _, Packed _ -> row;
             case Inline inline when inline.ciphertext().size() > 0 -> row;
             case Inline inline -> {
                 byte[] ciphertext = rows.findBytes(ObjectKeys.inline(bucket, key, row.sequence()));
@@ -361,7 +362,7 @@ public final class VersionTables {
     private static ObjectRow withoutBytes(ObjectRow row) {
         ObjectBody body = row.version().body();
         return switch (body) {
-            case Streamed _ -> row;
+            case Streamed _, Packed _ -> row;
             case Inline inline ->
                     row.withVersion(row.version().withBody(with(inline, new byte[0])));
         };

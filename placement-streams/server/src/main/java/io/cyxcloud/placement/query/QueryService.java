@@ -28,6 +28,7 @@ import io.cyxcloud.events.query.MetadataQuery.ListObjects;
 import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.events.query.MetadataQuery.ListUploads;
 import io.cyxcloud.events.query.MetadataQuery.ListVersions;
+import io.cyxcloud.events.query.MetadataQuery.RelocationQuery;
 import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.query.MetadataResponse.AlertsResponse;
 import io.cyxcloud.events.query.MetadataResponse.BucketOutcomeResponse;
@@ -37,6 +38,7 @@ import io.cyxcloud.events.query.MetadataResponse.ChunksResponse;
 import io.cyxcloud.events.query.MetadataResponse.DigestResponse;
 import io.cyxcloud.events.query.MetadataResponse.EntitiesResponse;
 import io.cyxcloud.events.query.MetadataResponse.IdentityOutcomeResponse;
+import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
 import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
 import io.cyxcloud.events.query.MetadataResponse.ObjectCountsResponse;
 import io.cyxcloud.events.query.MetadataResponse.ObjectOutcomeResponse;
@@ -168,6 +170,7 @@ public final class QueryService implements MetadataRoute {
                         FindStoredSize _,
                         FindParts _,
                         FindHeldShards _,
+                        RelocationQuery _,
                         ListObjects _,
                         ListObjectsAsOf _,
                         ListUploads _,
@@ -212,6 +215,7 @@ public final class QueryService implements MetadataRoute {
                         executeObjectQuery(ofObjects, wait);
                 case FindChunks find -> chunks(find, wait);
                 case FindHeldShards find -> heldShards(find, wait);
+                case RelocationQuery _ -> new InvalidQueryResponse("not supported");
                 case FindDigest find -> digest(find, wait.deadlineNs());
                 case FindChunkCounts find -> counts(find, wait.deadlineNs());
                 case FindObjectCounts find -> counts(find, wait.deadlineNs());

@@ -488,6 +488,7 @@ class PointInTimeRestoreTest {
         String bytes =
                 switch (version.body()) {
                     case ObjectBody.Inline inline -> inline.ciphertext().toHex();
+                    case ObjectBody.Packed packed -> packed.pack() + "#" + packed.index();
                     case ObjectBody.Streamed(var streams) ->
                             streams.stream().map(s -> s.stream().toString()).toList().toString();
                 };

@@ -8,6 +8,7 @@ import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
+import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
@@ -56,6 +57,7 @@ public final class InlineObjectFold {
             case ObjectDeleted deleted -> fold(deleted.key(), deleted);
             case ObjectTagged tagged -> fold(tagged.key(), tagged);
             case ObjectErased _, ObjectRetentionSet _, ObjectLegalHoldSet _, ObjectAclSet _ -> {}
+            case DataRelocated _ -> {} // The log still has the bytes.
             case UploadStarted _, PartCommitted _, UploadCompleted _, UploadAborted _ -> {}
             case BucketFenced _, BucketUnfenced _, BucketRulesApplied _ -> {}
         }

@@ -21,6 +21,8 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -76,6 +78,32 @@ public final class CommandExecutor {
         return execute(command, partition, recordKey, command.key(), deadline);
     }
 
+    /** Appends all commands, and then returns their outcomes in order. */
+    public List<ObjectReply> executeAll(
+            List<? extends ObjectCommand.ForKey> batch, Deadline deadline) {
+        int partitionCount = objectPartitions();
+        List<CompletableFuture<LogPosition>> appends = new ArrayList<>(batch.size());
+        for (ObjectCommand.ForKey command : batch) {
+            byte[] recordKey = RecordKeys.ofObject(command.bucket(), command.key());
+            appends.add(
+                    log.append(
+                            Topics.OBJECT_COMMANDS,
+                            RecordKeys.partition(recordKey, partitionCount),
+                            recordKey,
+                            command));
+        }
+        List<ObjectReply> replies = new ArrayList<>(batch.size());
+        for (int i = 0; i < batch.size(); i++) {
+            replies.add(
+                    outcome(
+                            batch.get(i),
+                            batch.get(i).key(),
+                            await(appends.get(i), deadline),
+                            deadline));
+        }
+        return replies;
+    }
+
     /** Executes a bucket-wide command, such as a fence, on one object partition. */
     public ObjectReply execute(ObjectCommand.ForBucket command, int partition, Deadline deadline) {
         return execute(command, partition, RecordKeys.ofBucket(command.bucket()), "", deadline);
@@ -117,6 +145,11 @@ public final class CommandExecutor {
             Deadline deadline) {
         LogPosition at =
                 await(log.append(Topics.OBJECT_COMMANDS, partition, recordKey, command), deadline);
+        return outcome(command, key, at, deadline);
+    }
+
+    private ObjectReply outcome(
+            ObjectCommand.ForBucket command, String key, LogPosition at, Deadline deadline) {
         return client.query(
                         new FindObjectOutcome(
                                 at.partition(),

@@ -25,6 +25,7 @@ import io.cyxcloud.events.query.MetadataQuery.ListObjects;
 import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.events.query.MetadataQuery.ListUploads;
 import io.cyxcloud.events.query.MetadataQuery.ListVersions;
+import io.cyxcloud.events.query.MetadataQuery.RelocationQuery;
 import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.trace.TraceContext;
@@ -116,6 +117,7 @@ final class InstanceClient implements AutoCloseable {
                     FindUsers _,
                     FindEntities _,
                     FindHeldShards _,
+                    RelocationQuery _,
                     FindChunkCounts _,
                     FindObjectCounts _,
                     FindDigest _ ->

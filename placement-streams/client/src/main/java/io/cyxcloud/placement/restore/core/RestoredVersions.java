@@ -9,7 +9,7 @@ import java.util.Objects;
 
 /**
  * Creates a new version from a past one without copying data. The new version references the same
- * streams or carries the same inline ciphertext.
+ * streams or pack entry, or carries the same inline ciphertext.
  */
 public final class RestoredVersions {
     private RestoredVersions() {}
@@ -59,6 +59,7 @@ public final class RestoredVersions {
     private static ObjectBody withLease(ObjectBody body, long untilMs) {
         return switch (body) {
             case ObjectBody.Inline inline -> inline;
+            case ObjectBody.Packed packed -> packed.withLease(untilMs);
             case ObjectBody.Streamed(var streams) ->
                     new ObjectBody.Streamed(
                             streams.stream().map(stream -> withLease(stream, untilMs)).toList());

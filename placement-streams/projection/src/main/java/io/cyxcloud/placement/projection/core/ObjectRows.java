@@ -3,11 +3,13 @@ package io.cyxcloud.placement.projection.core;
 import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
+import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
@@ -71,6 +73,15 @@ final class ObjectRows {
                             id(set.bucket(), set.key()),
                             Tables.SEQUENCE.is(set.sequence()),
                             Tables.OWNER_ID.is(owner(set.acl())));
+            case DataRelocated moved -> {
+                if (!moved.removed()) {
+                    out.update(
+                            Tables.OBJECTS,
+                            id(moved.bucket(), moved.key()),
+                            Tables.SEQUENCE.is(moved.sequence()),
+                            Tables.STREAMS.is(streams(moved.body())));
+                }
+            }
             case UploadStarted started ->
                     out.put(
                             Tables.UPLOADS,
@@ -161,6 +172,7 @@ final class ObjectRows {
     private static List<UUID> streams(ObjectBody body) {
         return switch (body) {
             case Inline _ -> List.of();
+            case Packed packed -> List.of(packed.pack().value());
             case Streamed streamed ->
                     streamed.streams().stream().map(stream -> stream.stream().value()).toList();
         };

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.object.core;
 
 import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectEvent;
@@ -141,6 +142,7 @@ public final class ErasureDecider {
     private static Stream<WrappedKey> dataKeys(ObjectRow row) {
         return switch (row.version().body()) {
             case Inline inline -> Stream.of(inline.key());
+            case Packed packed -> Stream.of(packed.key());
             case Streamed streamed -> streamed.streams().stream().map(StreamManifest::key);
         };
     }

@@ -10,6 +10,7 @@ import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
+import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
@@ -137,6 +138,7 @@ public final class NotificationDeriver {
                             _, // Live versions that are erased have their own ObjectDeleted events.
                     ObjectRetentionSet _,
                     ObjectLegalHoldSet _,
+                    DataRelocated _,
                     UploadStarted _,
                     PartCommitted _,
                     UploadCompleted _,

@@ -6,6 +6,7 @@ import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
+import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
@@ -74,6 +75,12 @@ public final class ObjectFold {
                             set.version(),
                             set.sequence(),
                             version -> version.withAcl(set.acl()));
+            case DataRelocated moved ->
+                    updateVersion(
+                            state,
+                            moved.version(),
+                            moved.sequence(),
+                            version -> version.withBody(moved.body()));
             case UploadStarted started ->
                     state.withUpload(
                             new UploadRow(

@@ -7,6 +7,7 @@ import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
+import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
@@ -104,6 +105,7 @@ public final class StreamReferences {
                         releaseParts(aborted.upload(), parts, Set.of(), position, derived);
                 case ObjectErased erased -> releaseErased(before, erased, position, derived);
                 case DeleteMarkerCreated _,
+                        DataRelocated _,
                         ObjectDeleted _,
                         ObjectTagged _,
                         ObjectRetentionSet _,

@@ -4,6 +4,7 @@ import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectAcl;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectLegalHold;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectRetention;
@@ -49,6 +50,8 @@ final class VersionDecider {
                                     : deleteCurrent(state, delete);
             case EraseObject erase -> ErasureDecider.erase(state, erase, logMs);
             case ExpireVersion expire -> ExpiryDecider.expire(state, expire, logMs);
+            case RelocateData _ ->
+                    Decision.reply(new ObjectRejected(Rejection.INVALID_ARGUMENT, "not supported"));
             case TagObject tag -> tag(state, tag);
             case SetObjectRetention retain -> retain(state, retain, logMs);
             case SetObjectLegalHold hold -> hold(state, hold);

@@ -1,0 +1,28 @@
+package io.cyxcloud.events.query;
+
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
+
+/**
+ * A version whose bytes can be relocated.
+ *
+ * @param row the version, including inline bytes
+ * @param removedMs log time at which the version was deleted or overwritten, Unix ms, if only the
+ *     history needs it; 0 if it still exists
+ */
+public record StoredVersion(BucketId bucket, String key, ObjectRow row, long removedMs) {
+    /** Returns the command that moves the version's bytes from their current location. */
+    public RelocateData relocateTo(CommandId command, ObjectBody body) {
+        return new RelocateData(
+                command,
+                bucket,
+                key,
+                new ExactVersion(row.sequence(), row.id()),
+                row.version().body().firstStream(),
+                body);
+    }
+}

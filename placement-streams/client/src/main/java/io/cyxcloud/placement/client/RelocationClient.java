@@ -1,0 +1,127 @@
+package io.cyxcloud.placement.client;
+
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.query.MetadataQuery.FindPackMembers;
+import io.cyxcloud.events.query.MetadataQuery.FindPackedVersions;
+import io.cyxcloud.events.query.MetadataQuery.RelocationQuery;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.PackMembersResponse;
+import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.PackMember;
+import io.cyxcloud.events.query.StoredVersion;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.client.routing.CommandExecutor;
+import io.cyxcloud.placement.client.routing.Deadline;
+import io.cyxcloud.placement.client.routing.RetryingQueryClient;
+import io.cyxcloud.placement.protocol.QueryProtocol;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+
+/**
+ * Runs the packer's bulk calls in batches, each with its own deadline. Blocking and thread-safe.
+ */
+final class RelocationClient {
+    /** Bounds the commands that a client's commit may have to wait behind. */
+    private static final int COMMANDS_IN_FLIGHT_MAX = 256;
+
+    /**
+     * A member takes about 70 bytes besides its key. Counting more keeps a query below 256 members,
+     * and its response within the limit even if each has 32 KiB of metadata.
+     */
+    private static final int MEMBER_BYTES = 256;
+
+    private final RetryingQueryClient client;
+    private final CommandExecutor commands;
+    private final Duration deadline;
+
+    RelocationClient(RetryingQueryClient client, CommandExecutor commands, Duration deadline) {
+        this.client = client;
+        this.commands = commands;
+        this.deadline = deadline;
+    }
+
+    List<ObjectReply> relocate(List<RelocateData> all) {
+        List<ObjectReply> replies = new ArrayList<>(all.size());
+        for (List<RelocateData> batch : batches(all, COMMANDS_IN_FLIGHT_MAX, _ -> 1)) {
+            replies.addAll(commands.executeAll(batch, Deadline.in(deadline)));
+        }
+        return replies;
+    }
+
+    /** The chunk partitions name the members, and the object partitions confirm them. */
+    List<StoredVersion> members(List<StreamId> packs) {
+        List<PackMember> members = new ArrayList<>();
+        byPartition(packs, commands::partitionOf)
+                .forEach((partition, ofPartition) -> {
+                    for (List<StreamId> batch :
+                            batches(ofPartition, RelocationQuery.COUNT_MAX, _ -> 1)) {
+                        Bytes cursor = Bytes.EMPTY;
+                        do {
+                            PackMembersResponse page =
+                                    query(
+                                            new FindPackMembers(partition, batch, cursor),
+                                            PackMembersResponse.class);
+                            members.addAll(page.members());
+                            cursor = page.next();
+                        } while (cursor.size() > 0);
+                    }
+                });
+        List<StoredVersion> versions = new ArrayList<>();
+        byPartition(members, member -> commands.partitionOf(member.bucket(), member.key()))
+                .forEach((partition, ofPartition) -> {
+                    for (List<PackMember> batch :
+                            batches(
+                                    ofPartition,
+                                    QueryProtocol.QUERY_BYTES_MAX,
+                                    RelocationClient::queryBytes)) {
+                        versions.addAll(
+                                query(
+                                                new FindPackedVersions(partition, batch),
+                                                StoredVersionsResponse.class)
+                                        .versions());
+                    }
+                });
+        return versions;
+    }
+
+    private <A extends MetadataResponse> A query(RelocationQuery query, Class<A> type) {
+        return client.query(query, type, Deadline.in(deadline));
+    }
+
+    /** Groups the distinct items. A member that is deleted between two pages appears in both. */
+    private static <T> Map<Integer, List<T>> byPartition(
+            List<T> items, ToIntFunction<T> partition) {
+        Map<Integer, List<T>> groups = new TreeMap<>();
+        for (T item : new LinkedHashSet<>(items)) {
+            groups.computeIfAbsent(partition.applyAsInt(item), _ -> new ArrayList<>()).add(item);
+        }
+        return groups;
+    }
+
+    private static int queryBytes(PackMember member) {
+        return MEMBER_BYTES + 3 * member.key().length(); // UTF-8 has at most 3 bytes per char.
+    }
+
+    private static <T> List<List<T>> batches(
+            List<T> items, int weightMax, ToIntFunction<T> weight) {
+        List<List<T>> batches = new ArrayList<>();
+        int sum = weightMax;
+        for (T item : items) {
+            int added = weight.applyAsInt(item);
+            sum += added;
+            if (sum > weightMax) {
+                batches.add(new ArrayList<>());
+                sum = added;
+            }
+            batches.getLast().add(item);
+        }
+        return batches;
+    }
+}
