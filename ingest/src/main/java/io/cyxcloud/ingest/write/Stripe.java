@@ -6,7 +6,7 @@ import io.cyxcloud.ingest.core.ChunkGeometry;
 import io.cyxcloud.ingest.erasure.core.ErasureCode;
 import io.cyxcloud.ingest.shards.ByteBudget;
 import io.cyxcloud.ingest.shards.Workspace;
-import io.cyxcloud.shardstore.hash.Blake3Batch;
+import io.cyxcloud.shardstore.hash.MultiBlake3;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.InterruptedIOException;
@@ -158,13 +158,13 @@ final class Stripe implements AutoCloseable {
         for (int i = 0; i < shards.length; i++) {
             shards[i] = all.asSlice((long) i * shardBytes, shardBytes);
         }
-        Blake3Batch hashes = new Blake3Batch(List.of(shards));
+        MultiBlake3 hashes = new MultiBlake3(shards.length);
         for (long from = 0; from < shardBytes; from += BAND_BYTES) {
             long bytes = Math.min(BAND_BYTES, shardBytes - from);
             code.encode(
                     band(shards, 0, scheme.dataShards(), from, bytes),
                     band(shards, scheme.dataShards(), shards.length, from, bytes));
-            hashes.advance(from + bytes);
+            hashes.update(band(shards, 0, shards.length, from, bytes));
         }
         return hashes.digests();
     }

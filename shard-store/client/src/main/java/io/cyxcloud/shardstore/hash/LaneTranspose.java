@@ -1,184 +1,112 @@
 package io.cyxcloud.shardstore.hash;
 
 import static io.cyxcloud.shardstore.hash.Compression.BLOCK_WORDS;
-import static io.cyxcloud.shardstore.hash.LaneScratch.ADDRESS;
-import static io.cyxcloud.shardstore.hash.LaneScratch.ALL;
-import static io.cyxcloud.shardstore.hash.LaneScratch.LANES;
-import static io.cyxcloud.shardstore.hash.LaneScratch.LE;
-import static io.cyxcloud.shardstore.hash.LaneScratch.S;
-import static io.cyxcloud.shardstore.hash.LaneScratch.VECTOR_BYTES;
+import static io.cyxcloud.shardstore.hash.Compression.CHUNK_WORDS;
 
-import java.util.function.IntUnaryOperator;
-import java.util.stream.IntStream;
 import jdk.incubator.vector.IntVector;
+import jdk.incubator.vector.VectorMask;
+import jdk.incubator.vector.VectorSpecies;
 
 /**
- * Converts one block per lane into message vectors by transposing a square word matrix with one row
- * per lane. Rows half the matrix apart swap halves, then rows a quarter apart swap quarters within
- * each half, and so on.
+ * Converts one block per lane into sixteen message vectors, each with the same word of every block.
+ * The blocks form one, two or four square matrices with a row per lane. To transpose them, adjacent
+ * rows exchange words, rows that are two apart exchange pairs of words, and so on.
  *
- * <p>With sixteen rows, four at a time stay in registers for two swaps. Keeping all sixteen for all
- * four swaps would be a fifth faster, but C1 bails out on that method ("out of virtual registers")
- * and C2 then never compiles it.
+ * <p>An exchange takes three blends and one shuffle. Shuffles of two vectors would be shorter, but
+ * only AVX-512 has an instruction for them.
  */
 final class LaneTranspose {
-    // These are separate constants because loading them from an array takes as long as the
-    // transposition.
-    private static final IntVector UPPER_8 = upper(8);
-    private static final IntVector LOWER_8 = lower(8);
-    private static final IntVector UPPER_4 = upper(4);
-    private static final IntVector LOWER_4 = lower(4);
-    private static final IntVector UPPER_2 = upper(2);
-    private static final IntVector LOWER_2 = lower(2);
-    private static final IntVector UPPER_1 = upper(1);
-    private static final IntVector LOWER_1 = lower(1);
+    static final VectorSpecies<Integer> S =
+            IntVector.SPECIES_PREFERRED.length() > BLOCK_WORDS
+                    ? IntVector.SPECIES_512
+                    : IntVector.SPECIES_PREFERRED;
+    static final int LANES = S.length();
+
+    /** Rows are processed four at a time. */
+    static final int LANES_MIN = 4;
+
+    private static final IntVector FLIP_1 = flip(1);
+    private static final IntVector FLIP_2 = flip(2);
+    private static final IntVector FLIP_4 = flip(4);
+    private static final IntVector FLIP_8 = flip(8);
+    private static final VectorMask<Integer> ODD_1 = odd(1);
+    private static final VectorMask<Integer> ODD_2 = odd(2);
+    private static final VectorMask<Integer> ODD_4 = odd(4);
+    private static final VectorMask<Integer> ODD_8 = odd(8);
 
     private LaneTranspose() {}
 
-    /**
-     * Returns the shuffle indexes, into the concatenation (upper, lower), that produce the new
-     * upper row.
-     */
-    private static IntVector upper(int distance) {
-        return indexes(j -> (j & distance) == 0 ? j : LANES + j - distance);
-    }
-
-    private static IntVector lower(int distance) {
-        return indexes(j -> (j & distance) == 0 ? j + distance : LANES + j);
-    }
-
-    private static IntVector indexes(IntUnaryOperator index) {
-        int[] lanes =
-                IntStream.range(0, LANES).map(j -> index.applyAsInt(j) % (2 * LANES)).toArray();
-        return IntVector.fromArray(S, lanes, 0);
-    }
-
-    /**
-     * Reads and transposes 64 bytes from every lane.
-     *
-     * @param sources address of the lanes' source addresses, eight bytes each
-     * @param offset byte offset in each lane
-     * @param message address that receives sixteen vectors
-     */
-    static void read(long sources, long offset, long message) {
-        if (LANES == BLOCK_WORDS) {
-            readSixteen(sources, offset, message);
-        } else {
-            readFewer(sources, offset, message);
+    /** Returns the shuffle that exchanges neighbouring groups of {@code width} lanes. */
+    private static IntVector flip(int width) {
+        int[] indexes = new int[LANES];
+        for (int lane = 0; lane < LANES; lane++) {
+            indexes[lane] = (lane ^ width) % LANES;
         }
+        return IntVector.fromArray(S, indexes, 0);
     }
 
-    private static void readFewer(long sources, long offset, long message) {
-        for (int word = 0; word < BLOCK_WORDS; word += LANES) {
-            long at = message + (long) word * VECTOR_BYTES;
-            for (int lane = 0; lane < LANES; lane++) {
-                long from = ALL.get(ADDRESS, sources + 8L * lane) + offset + 4L * word;
-                IntVector.fromMemorySegment(S, ALL, from, LE)
-                        .intoMemorySegment(ALL, at + (long) lane * VECTOR_BYTES, LE);
-            }
-            transpose(at);
+    /** Returns the mask of every second group of {@code width} lanes. */
+    private static VectorMask<Integer> odd(int width) {
+        boolean[] selected = new boolean[LANES];
+        for (int lane = 0; lane < LANES; lane++) {
+            selected[lane] = (lane & width) != 0;
         }
-    }
-
-    private static void transpose(long matrix) {
-        if (LANES > 4) {
-            swap(matrix, 4, UPPER_4, LOWER_4);
-        }
-        if (LANES > 2) {
-            swap(matrix, 2, UPPER_2, LOWER_2);
-        }
-        swap(matrix, 1, UPPER_1, LOWER_1);
-    }
-
-    private static void swap(
-            long matrix, int distance, IntVector upperIndex, IntVector lowerIndex) {
-        for (int pair = 0; pair < LANES >> 1; pair++) {
-            int row = pair + (pair & -distance);
-            long u = matrix + (long) row * VECTOR_BYTES;
-            long l = u + (long) distance * VECTOR_BYTES;
-            IntVector upper = IntVector.fromMemorySegment(S, ALL, u, LE);
-            IntVector lower = IntVector.fromMemorySegment(S, ALL, l, LE);
-            upperIndex.selectFrom(upper, lower).intoMemorySegment(ALL, u, LE);
-            lowerIndex.selectFrom(upper, lower).intoMemorySegment(ALL, l, LE);
-        }
+        return VectorMask.fromArray(S, selected, 0);
     }
 
     /**
-     * Performs two swaps at a time on four rows. The class comment explains why not on all sixteen.
+     * Transposes the blocks at {@code stage[lane * CHUNK_WORDS + at]} into {@code message}. Both
+     * passes are in one method, so that it is too long for the JIT to inline into its callers.
      */
-    private static void readSixteen(long sources, long offset, long message) {
-        swapOuter(sources, offset, message);
-        swapInner(message);
-    }
-
-    private static void swapOuter(long sources, long offset, long message) {
-        for (int row = 0; row < 4; row++) {
-            long source = sources + 8L * row;
-            long to = message + (long) row * VECTOR_BYTES;
-            IntVector r0 =
-                    IntVector.fromMemorySegment(S, ALL, ALL.get(ADDRESS, source + 0) + offset, LE);
-            IntVector r1 =
-                    IntVector.fromMemorySegment(S, ALL, ALL.get(ADDRESS, source + 32) + offset, LE);
-            IntVector r2 =
-                    IntVector.fromMemorySegment(S, ALL, ALL.get(ADDRESS, source + 64) + offset, LE);
-            IntVector r3 =
-                    IntVector.fromMemorySegment(S, ALL, ALL.get(ADDRESS, source + 96) + offset, LE);
-            IntVector upper;
-            IntVector lower;
-            IntVector swapped;
-            upper = UPPER_8;
-            lower = LOWER_8;
-            swapped = upper.selectFrom(r0, r2);
-            r2 = lower.selectFrom(r0, r2);
-            r0 = swapped;
-            swapped = upper.selectFrom(r1, r3);
-            r3 = lower.selectFrom(r1, r3);
-            r1 = swapped;
-            upper = UPPER_4;
-            lower = LOWER_4;
-            swapped = upper.selectFrom(r0, r1);
-            r1 = lower.selectFrom(r0, r1);
-            r0 = swapped;
-            swapped = upper.selectFrom(r2, r3);
-            r3 = lower.selectFrom(r2, r3);
-            r2 = swapped;
-            r0.intoMemorySegment(ALL, to, LE);
-            r1.intoMemorySegment(ALL, to + 4L * VECTOR_BYTES, LE);
-            r2.intoMemorySegment(ALL, to + 8L * VECTOR_BYTES, LE);
-            r3.intoMemorySegment(ALL, to + 12L * VECTOR_BYTES, LE);
-        }
-    }
-
-    private static void swapInner(long message) {
+    static void transpose(int[] stage, int at, int[] message) {
         for (int row = 0; row < BLOCK_WORDS; row += 4) {
-            long at = message + (long) row * VECTOR_BYTES;
-            IntVector r0 = IntVector.fromMemorySegment(S, ALL, at, LE);
-            IntVector r1 = IntVector.fromMemorySegment(S, ALL, at + 1L * VECTOR_BYTES, LE);
-            IntVector r2 = IntVector.fromMemorySegment(S, ALL, at + 2L * VECTOR_BYTES, LE);
-            IntVector r3 = IntVector.fromMemorySegment(S, ALL, at + 3L * VECTOR_BYTES, LE);
-            IntVector upper;
-            IntVector lower;
-            IntVector swapped;
-            upper = UPPER_2;
-            lower = LOWER_2;
-            swapped = upper.selectFrom(r0, r2);
-            r2 = lower.selectFrom(r0, r2);
-            r0 = swapped;
-            swapped = upper.selectFrom(r1, r3);
-            r3 = lower.selectFrom(r1, r3);
-            r1 = swapped;
-            upper = UPPER_1;
-            lower = LOWER_1;
-            swapped = upper.selectFrom(r0, r1);
-            r1 = lower.selectFrom(r0, r1);
-            r0 = swapped;
-            swapped = upper.selectFrom(r2, r3);
-            r3 = lower.selectFrom(r2, r3);
-            r2 = swapped;
-            r0.intoMemorySegment(ALL, at, LE);
-            r1.intoMemorySegment(ALL, at + 1L * VECTOR_BYTES, LE);
-            r2.intoMemorySegment(ALL, at + 2L * VECTOR_BYTES, LE);
-            r3.intoMemorySegment(ALL, at + 3L * VECTOR_BYTES, LE);
+            int from = at + (row & (LANES - 1)) * CHUNK_WORDS + (row & -LANES);
+            IntVector r0 = IntVector.fromArray(S, stage, from);
+            IntVector r1 = IntVector.fromArray(S, stage, from + CHUNK_WORDS);
+            IntVector r2 = IntVector.fromArray(S, stage, from + 2 * CHUNK_WORDS);
+            IntVector r3 = IntVector.fromArray(S, stage, from + 3 * CHUNK_WORDS);
+            IntVector moved;
+            moved = FLIP_1.selectFrom(r1.blend(r0, ODD_1));
+            r0 = r0.blend(moved, ODD_1);
+            r1 = moved.blend(r1, ODD_1);
+            moved = FLIP_1.selectFrom(r3.blend(r2, ODD_1));
+            r2 = r2.blend(moved, ODD_1);
+            r3 = moved.blend(r3, ODD_1);
+            moved = FLIP_2.selectFrom(r2.blend(r0, ODD_2));
+            r0 = r0.blend(moved, ODD_2);
+            r2 = moved.blend(r2, ODD_2);
+            moved = FLIP_2.selectFrom(r3.blend(r1, ODD_2));
+            r1 = r1.blend(moved, ODD_2);
+            r3 = moved.blend(r3, ODD_2);
+            r0.intoArray(message, row * LANES);
+            r1.intoArray(message, (row + 1) * LANES);
+            r2.intoArray(message, (row + 2) * LANES);
+            r3.intoArray(message, (row + 3) * LANES);
+        }
+        for (int row = 0; LANES > 4 && row < 4; row++) {
+            IntVector r0 = IntVector.fromArray(S, message, row * LANES);
+            IntVector r1 = IntVector.fromArray(S, message, (row + 4) * LANES);
+            IntVector r2 = IntVector.fromArray(S, message, (row + 8) * LANES);
+            IntVector r3 = IntVector.fromArray(S, message, (row + 12) * LANES);
+            IntVector moved;
+            moved = FLIP_4.selectFrom(r1.blend(r0, ODD_4));
+            r0 = r0.blend(moved, ODD_4);
+            r1 = moved.blend(r1, ODD_4);
+            moved = FLIP_4.selectFrom(r3.blend(r2, ODD_4));
+            r2 = r2.blend(moved, ODD_4);
+            r3 = moved.blend(r3, ODD_4);
+            if (LANES > 8) {
+                moved = FLIP_8.selectFrom(r2.blend(r0, ODD_8));
+                r0 = r0.blend(moved, ODD_8);
+                r2 = moved.blend(r2, ODD_8);
+                moved = FLIP_8.selectFrom(r3.blend(r1, ODD_8));
+                r1 = r1.blend(moved, ODD_8);
+                r3 = moved.blend(r3, ODD_8);
+            }
+            r0.intoArray(message, row * LANES);
+            r1.intoArray(message, (row + 4) * LANES);
+            r2.intoArray(message, (row + 8) * LANES);
+            r3.intoArray(message, (row + 12) * LANES);
         }
     }
 }

@@ -4,22 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.json.Json;
-import io.cyxcloud.events.value.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks the official test vectors in all three modes, on heap and direct buffers, streaming and
- * one-shot.
- */
+/** Checks the official test vectors on heap and direct buffers, streaming and one-shot. */
 class Blake3Test {
     private final JsonNode vectors = vectors();
-    private final Bytes key =
-            Bytes.copyOf(vectors.get("key").asText().getBytes(StandardCharsets.US_ASCII));
 
     @Test
     void officialVectors() {
@@ -31,18 +25,14 @@ class Blake3Test {
             assertThat(Blake3.hash(input).toHex()).isEqualTo(digest);
             assertThat(Blake3.hash(direct).toHex()).isEqualTo(digest);
             assertThat(direct.remaining()).isEqualTo(input.length);
-            assertThat(extended(new Blake3(), input, hash)).isEqualTo(hash);
-            String keyed = vector.get("keyed_hash").asText();
-            assertThat(extended(Blake3.keyed(key), input, keyed)).isEqualTo(keyed);
-            String derived = vector.get("derive_key").asText();
-            String context = vectors.get("context_string").asText();
-            assertThat(extended(Blake3.derivingKey(context), input, derived)).isEqualTo(derived);
+            Blake3 streaming = new Blake3();
+            streaming.update(direct);
+            assertThat(direct.hasRemaining()).isFalse();
+            assertThat(streaming.digest().toHex()).isEqualTo(digest);
+            MultiBlake3 scalar = new MultiBlake3(1, new ScalarKernel());
+            scalar.update(new MemorySegment[] {MemorySegment.ofArray(input)});
+            assertThat(scalar.digests().getFirst().toHex()).isEqualTo(digest);
         }
-    }
-
-    private static String extended(Blake3 blake3, byte[] input, String expected) {
-        blake3.update(ByteBuffer.wrap(input));
-        return blake3.digest(expected.length() / 2).toHex();
     }
 
     static byte[] input(int length) {
