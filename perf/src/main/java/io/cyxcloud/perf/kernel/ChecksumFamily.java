@@ -1,8 +1,6 @@
 package io.cyxcloud.perf.kernel;
 
 import io.cyxcloud.events.checksum.Crc;
-import io.cyxcloud.ingest.checksum.Md5;
-import io.cyxcloud.ingest.checksum.Md5Group;
 import io.cyxcloud.ingest.checksum.core.Crc64Nvme;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -11,14 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/**
- * Measures the S3 checksums: CRC-64/NVME against slicing tables, CRC combination, and MD5 of
- * several messages interleaved in 32 KiB pieces against the JDK's MD5.
- */
+/** Measures the S3 checksums: CRC-64/NVME against slicing tables, CRC combination, and MD5. */
 final class ChecksumFamily implements KernelFamily {
-    private static final int PIECE_BYTES = 32 << 10;
     private static final int MESSAGE_BYTES = 1 << 20;
-    private static final int[] STREAMS = {1, 2, 4, 8, 16};
 
     @Override
     public List<KernelCase> cases() {
@@ -74,14 +67,9 @@ final class ChecksumFamily implements KernelFamily {
                         true,
                         MESSAGE_BYTES,
                         ChecksumFamily::summing));
-        for (int streams : STREAMS) {
-            String size = streams + " x 1 MiB";
-            long bytes = (long) streams * MESSAGE_BYTES;
-            cases.add(
-                    new KernelCase(
-                            "MD5", size, "cyxcloud", false, bytes, () -> multiBuffer(streams)));
-            cases.add(new KernelCase("MD5", size, "JDK", true, bytes, () -> oneByOne(streams)));
-        }
+        cases.add(
+                new KernelCase(
+                        "MD5", "1 MiB", "JDK", false, MESSAGE_BYTES, ChecksumFamily::digesting));
         return cases;
     }
 
@@ -114,39 +102,10 @@ final class ChecksumFamily implements KernelFamily {
         };
     }
 
-    private static Workload multiBuffer(int streams) {
-        byte[][] pieces = KernelInput.arrays(streams, PIECE_BYTES);
-        return () -> {
-            Md5[] messages = new Md5[streams];
-            for (int i = 0; i < streams; i++) {
-                messages[i] = Md5Group.SHARED.open();
-            }
-            for (int at = 0; at < MESSAGE_BYTES; at += PIECE_BYTES) {
-                for (int i = 0; i < streams; i++) {
-                    messages[i].update(ByteBuffer.wrap(pieces[i]));
-                }
-            }
-            byte[] last = {};
-            for (Md5 message : messages) {
-                last = message.digest();
-            }
-            return last;
-        };
-    }
-
-    private static Workload oneByOne(int streams) {
-        byte[][] pieces = KernelInput.arrays(streams, PIECE_BYTES);
-        return () -> {
-            byte[] last = {};
-            for (int i = 0; i < streams; i++) {
-                MessageDigest md5 = md5();
-                for (int at = 0; at < MESSAGE_BYTES; at += PIECE_BYTES) {
-                    md5.update(pieces[i]);
-                }
-                last = md5.digest();
-            }
-            return last;
-        };
+    private static Workload digesting() {
+        byte[] message = KernelInput.array(MESSAGE_BYTES);
+        MessageDigest md5 = md5();
+        return () -> md5.digest(message);
     }
 
     private static MessageDigest md5() {

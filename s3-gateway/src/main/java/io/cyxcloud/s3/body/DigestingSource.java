@@ -1,12 +1,11 @@
 package io.cyxcloud.s3.body;
 
 import io.cyxcloud.ingest.api.BodySource;
-import io.cyxcloud.ingest.checksum.Md5;
-import io.cyxcloud.ingest.checksum.Md5Group;
 import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Set;
@@ -15,7 +14,7 @@ import java.util.stream.Collectors;
 /** Hashes the bytes of a copy as they are read. Not thread-safe. */
 public final class DigestingSource implements BodySource {
     private final BodySource source;
-    private final Md5 md5 = Md5Group.SHARED.open();
+    private final MessageDigest md5 = Hashes.md5();
     private final Map<ChecksumAlgorithm, ChecksumAlgorithm.Running> checksums =
             new EnumMap<>(ChecksumAlgorithm.class);
 

@@ -1,8 +1,6 @@
 package io.cyxcloud.s3.body;
 
 import io.cyxcloud.ingest.api.BodySource;
-import io.cyxcloud.ingest.checksum.Md5;
-import io.cyxcloud.ingest.checksum.Md5Group;
 import io.cyxcloud.s3.auth.core.Authentication;
 import io.cyxcloud.s3.auth.core.AwsChunkedDecoder;
 import io.cyxcloud.s3.auth.core.BodyChecks;
@@ -43,7 +41,7 @@ public final class Upload implements BodySource {
     private final @Nullable AwsChunkedSource framed;
     private final BodyChecks checks;
     private long lengthBytes;
-    private final Md5 md5 = Md5Group.SHARED.open();
+    private final MessageDigest md5 = Hashes.md5();
     private final @Nullable MessageDigest sha256;
     private @Nullable ChecksumAlgorithm algorithm;
     private ChecksumAlgorithm.@Nullable Running checksum;
