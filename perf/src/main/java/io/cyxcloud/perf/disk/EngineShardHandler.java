@@ -8,6 +8,7 @@ import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.ShardHandler;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.shardstore.protocol.ShardReceiver;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import java.util.List;
@@ -30,7 +31,12 @@ final class EngineShardHandler implements ShardHandler, AutoCloseable {
     @Override
     public CompletableFuture<Void> put(
             PeerIdentity from, ShardId id, ShardSlice shard, Bytes blake3) {
-        return engine.put(id, shard.blocks(), blake3);
+        return engine.put(id, shard, blake3);
+    }
+
+    @Override
+    public ShardReceiver open(PeerIdentity from, ShardId id, int lengthBytesMax) {
+        return engine.upload(id, lengthBytesMax);
     }
 
     @Override

@@ -162,7 +162,10 @@ public final class OfflineDiskInspector implements AutoCloseable {
             } else {
                 index.tombstone(shard)
                         .ifPresent(at ->
-                                live.merge(at.segment(), RecordCodec.recordBytes(0), Long::sum));
+                                live.merge(
+                                        at.segment(),
+                                        RecordCodec.recordBytes(0, false),
+                                        Long::sum));
             }
         }
         checkLiveBytes(live, counted);
@@ -176,6 +179,7 @@ public final class OfflineDiskInspector implements AutoCloseable {
         Map<ShardId, LatestRecord> folded = new HashMap<>();
         SegmentScan scan = new SegmentScan(files);
         LogPoint checkpoint = index.checkpoint().orElse(LogPoint.START);
+        Set<LogPoint> reserved = Set.copyOf(index.reservations());
         for (var segment : files.sizes().entrySet()) {
             if (index.obsoleteSegments().contains(segment.getKey())) {
                 warnings.accept("segment " + segment.getKey() + " is about to be removed");
@@ -187,18 +191,18 @@ public final class OfflineDiskInspector implements AutoCloseable {
                             new LogPoint(segment.getKey(), 0),
                             segment.getValue(),
                             (header, at) -> {
-                                if (!ends.isEmpty() && !ends.getLast().equals(at)) {
+                                if (!ends.isEmpty() && scan.followsDamage()) {
                                     warnings.accept(
                                             "no records from " + ends.getLast() + " to " + at);
                                 }
                                 ends.add(at.plus(header.recordBytes()));
-                                if (at.compareTo(checkpoint) < 0) {
+                                if (at.compareTo(checkpoint) < 0 && !reserved.contains(at)) {
                                     folded.put(header.shard(), latestRecord(header, at));
                                 } else {
                                     pending.add(header.shard());
                                 }
                             });
-            if (end.offset() < segment.getValue()) {
+            if (end.offset() < segment.getValue() && scan.followsDamage()) {
                 warnings.accept("no records from " + end + " to the segment's end");
             }
         }
@@ -256,7 +260,7 @@ public final class OfflineDiskInspector implements AutoCloseable {
 
     private Optional<String> findCorruption(ShardId shard, IndexEntry entry) {
         try {
-            RecordReader.read(files, shard, entry, 0, entry.sizeBytes()).blocks().release();
+            RecordReader.verify(files, shard, entry);
             return Optional.empty();
         } catch (ShardException e) {
             return Optional.of(e.failure() + ", " + e.reason());

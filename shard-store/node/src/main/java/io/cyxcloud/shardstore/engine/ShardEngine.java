@@ -21,6 +21,7 @@ import io.cyxcloud.shardstore.engine.log.DiskSegmentFiles;
 import io.cyxcloud.shardstore.engine.log.IndexEntry;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
 import io.cyxcloud.shardstore.engine.log.PendingRecord;
+import io.cyxcloud.shardstore.engine.log.RecordCodec;
 import io.cyxcloud.shardstore.engine.log.RecordHeader;
 import io.cyxcloud.shardstore.engine.log.RecordKind;
 import io.cyxcloud.shardstore.engine.log.SegmentFiles;
@@ -30,13 +31,16 @@ import io.cyxcloud.shardstore.engine.maintenance.DiskMaintenance;
 import io.cyxcloud.shardstore.engine.maintenance.DiskProbe;
 import io.cyxcloud.shardstore.engine.maintenance.Scrubber;
 import io.cyxcloud.shardstore.engine.read.ShardReader;
+import io.cyxcloud.shardstore.engine.write.CoalescingBuffers;
 import io.cyxcloud.shardstore.engine.write.CommitLog;
 import io.cyxcloud.shardstore.engine.write.Committer;
-import io.cyxcloud.shardstore.engine.write.PutVerifier;
+import io.cyxcloud.shardstore.engine.write.RejectedPut;
+import io.cyxcloud.shardstore.engine.write.StreamedPut;
 import io.cyxcloud.shardstore.engine.write.WriteGate;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardLimits;
+import io.cyxcloud.shardstore.protocol.ShardReceiver;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
@@ -57,7 +61,8 @@ import org.jspecify.annotations.Nullable;
  * RecordCodec}) and an index that can be rebuilt from the log.
  *
  * <pre>
- *   put -> hash threads: BLAKE3, block CRC32Cs -> queue -> committer: write, sync, index, ack
+ *   put -> queue -> committer: write, sync, index, ack
+ *   upload -> coalesce -> queue -> committer: reserve, write pieces, sync, header, sync, index, ack
  *   read -> index -> positional read of header and blocks -> verify -> slice
  *   maintenance: sealed segments -> compaction, scrubbing
  * </pre>
@@ -65,11 +70,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: after a put is acknowledged, every later read, even after a crash, returns exactly
  * those bytes or fails with CORRUPT. Shards are immutable, so a put of the same id with a different
  * hash is rejected. A repeated put of the same bytes succeeds once the stored copy is verified, and
- * replaces that copy if it is corrupt.
+ * replaces that copy if it is corrupt. The sender's hash is checked only by {@link #verify} and the
+ * scrubber.
  *
- * <p>Thread-safe. {@link #put} and {@link #delete} do not block. {@link #read} does disk I/O on the
- * calling thread, which must not be interrupted, because that would fail concurrent reads of the
- * same segment.
+ * <p>Thread-safe. {@link #put}, {@link #upload} and {@link #delete} do not block. {@link #read}
+ * does disk I/O on the calling thread, which must not be interrupted, because that would fail
+ * concurrent reads of the same segment.
  */
 public final class ShardEngine implements AutoCloseable {
     private final EngineConfig config;
@@ -80,7 +86,7 @@ public final class ShardEngine implements AutoCloseable {
     private final SegmentUsage usage;
     private final CommitLog log;
     private final Committer committer;
-    private final PutVerifier verifier;
+    private final StreamedPut.Context uploads;
     private final WriteGate gate;
     private final ShardReader reader;
     private final Scrubber scrubber;
@@ -169,8 +175,14 @@ public final class ShardEngine implements AutoCloseable {
         }
         this.gate = new WriteGate(config);
         this.reader = new ShardReader(files, index, this::markSuspect);
-        this.committer = new Committer(name, log, config);
-        this.verifier = new PutVerifier(name, files, index, config, committer::enqueue);
+        this.committer = new Committer(name, log);
+        this.uploads =
+                new StreamedPut.Context(
+                        committer,
+                        new CoalescingBuffers(config.coalesceBytesMax()),
+                        gate,
+                        clock,
+                        writeLatencies);
         this.scrubber = new Scrubber(files, recovered, log, listener);
         this.maintenance =
                 new DiskMaintenance(
@@ -194,14 +206,15 @@ public final class ShardEngine implements AutoCloseable {
      * Stores a shard. The future completes when the shard is durable, on an engine thread that
      * callbacks must not block.
      *
-     * @param payload the entire shard; the engine takes one reference and always releases it before
-     *     the future completes
-     * @param blake3 the expected hash of the payload
-     * @return a future that fails with {@link ShardException}: CORRUPT on a hash mismatch, REJECTED
-     *     if the shard is too large or different content is stored under this id, BUSY if the queue
-     *     is full, DISK_FULL, or UNAVAILABLE after a disk failure or {@link #close}
+     * @param shard the entire shard with its checksums; the engine takes one reference and always
+     *     releases it before the future completes
+     * @param blake3 the sender's hash of the shard
+     * @return a future that fails with {@link ShardException}: REJECTED if the shard is too large
+     *     or different content is stored under this id, BUSY if the queue is full, DISK_FULL, or
+     *     UNAVAILABLE after a disk failure or {@link #close}
      */
-    public CompletableFuture<Void> put(ShardId id, ByteBuf payload, Bytes blake3) {
+    public CompletableFuture<Void> put(ShardId id, ShardSlice shard, Bytes blake3) {
+        ByteBuf payload = shard.blocks();
         int sizeBytes = payload.readableBytes();
         if (sizeBytes > config.shardSizeBytesMax()
                 || blake3.size() != ShardLimits.HASH_SIZE_BYTES) {
@@ -215,9 +228,32 @@ public final class ShardEngine implements AutoCloseable {
                 new RecordHeader(RecordKind.SHARD, id, sizeBytes, blake3, clock.millis());
         long startNanos = System.nanoTime();
         CompletableFuture<Void> done =
-                submit(PendingRecord.Purpose.PUT, header, payload, verifier::submit);
+                submit(PendingRecord.Purpose.PUT, header, payload, shard.checksums().values());
         var _ = done.thenRun(() -> writeLatencies.record(System.nanoTime() - startNanos));
         return done;
+    }
+
+    /** Computes the block checksums and calls {@link #put(ShardId, ShardSlice, Bytes)}. */
+    public CompletableFuture<Void> put(ShardId id, ByteBuf payload, Bytes blake3) {
+        return put(id, ShardSlice.of(payload, 0), blake3);
+    }
+
+    /**
+     * Starts storing a shard that arrives in pieces. The first piece reserves {@code
+     * lengthBytesMax} on the disk until the upload ends. Fails like {@link #put}, and with BUSY if
+     * the shard is deleted meanwhile. The caller must limit the pieces that are outstanding.
+     */
+    public ShardReceiver upload(ShardId id, int lengthBytesMax) {
+        if (lengthBytesMax < 1 || lengthBytesMax > config.shardSizeBytesMax()) {
+            return new RejectedPut(
+                    new ShardException(
+                            ShardFailure.REJECTED,
+                            "invalid shard size "
+                                    + lengthBytesMax
+                                    + ": expected 1 to "
+                                    + config.shardSizeBytesMax()));
+        }
+        return new StreamedPut(uploads, id, lengthBytesMax);
     }
 
     /**
@@ -226,8 +262,7 @@ public final class ShardEngine implements AutoCloseable {
      */
     public CompletableFuture<Void> delete(ShardId id) {
         RecordHeader header = RecordHeader.tombstone(id, clock.millis());
-        return submit(
-                PendingRecord.Purpose.DELETE, header, Unpooled.EMPTY_BUFFER, committer::enqueue);
+        return submit(PendingRecord.Purpose.DELETE, header, Unpooled.EMPTY_BUFFER, new int[0]);
     }
 
     /**
@@ -239,6 +274,11 @@ public final class ShardEngine implements AutoCloseable {
      */
     public ShardSlice read(ShardId id, int offset, int lengthBytes) {
         return closeGuard.callIfOpen(() -> reader.read(id, offset, lengthBytes));
+    }
+
+    /** Reads an entire shard and verifies its checksums and hash. Fails like {@link #read}. */
+    public ShardStat verify(ShardId id) {
+        return closeGuard.callIfOpen(() -> reader.verify(id));
     }
 
     /** Returns a shard's size and hash from the index, without reading its data. */
@@ -357,10 +397,7 @@ public final class ShardEngine implements AutoCloseable {
         maintenance.markSuspect(segment);
     }
 
-    /**
-     * Returns the number of accepted records that are not yet completed, at most {@code
-     * queueCountMax}.
-     */
+    /** Returns the number of accepted records and started uploads that are not yet completed. */
     public int queuedCount() {
         return gate.count();
     }
@@ -407,7 +444,7 @@ public final class ShardEngine implements AutoCloseable {
                                         case TOMBSTONE -> index.tombstone(shard);
                                     });
                     if (now.equals(Optional.of(at))) {
-                        visitor.accept(DurableChange.of(header, at));
+                        visitor.accept(DurableChange.of(header, at.plus(header.recordBytes())));
                     }
                 });
     }
@@ -422,7 +459,7 @@ public final class ShardEngine implements AutoCloseable {
         boolean interrupted = false;
         while (true) {
             try {
-                verifier.close();
+
                 committer.close();
                 maintenance.close();
                 break;
@@ -456,22 +493,17 @@ public final class ShardEngine implements AutoCloseable {
     }
 
     private CompletableFuture<Void> submit(
-            PendingRecord.Purpose purpose,
-            RecordHeader header,
-            ByteBuf payload,
-            Consumer<PendingRecord> start) {
+            PendingRecord.Purpose purpose, RecordHeader header, ByteBuf payload, int[] crcs) {
         try {
-            return closeGuard.callIfOpen(() -> {
-                gate.acquire(header);
-                CompletableFuture<Void> done = new CompletableFuture<>();
-                start.accept(
-                        new PendingRecord(
-                                purpose, header, payload, () -> gate.release(header), done));
-                return done;
-            });
+            gate.acquire(header);
         } catch (ShardException e) {
             payload.release();
             return CompletableFuture.failedFuture(e);
         }
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        committer.enqueue(
+                new PendingRecord(
+                        purpose, header, payload, crcs, () -> gate.release(header), done));
+        return done;
     }
 }

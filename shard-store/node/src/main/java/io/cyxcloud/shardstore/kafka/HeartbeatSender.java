@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
@@ -44,9 +45,20 @@ public final class HeartbeatSender implements AutoCloseable {
     }
 
     public void start(Duration period) {
-        var _ =
-                thread.scheduleWithFixedDelay(
-                        this::sendHeartbeat, 0, period.toMillis(), TimeUnit.MILLISECONDS);
+        thread.execute(() -> tick(period.toNanos()));
+    }
+
+    private void tick(long periodNanos) {
+        sendHeartbeat();
+        try {
+            var _ =
+                    thread.schedule(
+                            () -> tick(periodNanos),
+                            SharedTicks.nanosUntilNext(periodNanos),
+                            TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            // The sender is closed.
+        }
     }
 
     private void sendHeartbeat() {

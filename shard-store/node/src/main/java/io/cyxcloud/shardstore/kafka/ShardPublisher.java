@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +43,9 @@ import org.slf4j.LoggerFactory;
  * <p>A dedicated thread does all appends, because they can block for seconds during an event log
  * outage and must not stall event loops or the committer. It first republishes the changes between
  * the checkpoint in the engine's index and the end of the log at startup, then publishes new
- * changes from the committer. The checkpoint advances as appends are acknowledged.
+ * changes from the committer. New changes are collected for up to 100 ms, because each request
+ * costs the broker a sync and no client waits for them. The checkpoint advances as appends are
+ * acknowledged.
  *
  * <p>At {@code unpublishedCountMax} the node rejects new puts ({@link #isSaturated}), but puts
  * already in the engine still complete. Failed appends are retried until the publisher closes.
@@ -61,6 +64,8 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     private static final int REPLAY_WINDOW = 500;
     private static final long RETRY_BACKOFF_MS = 200;
     private static final long CHECKPOINT_PERIOD_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long BATCH_PERIOD_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long CLOSING_PERIOD_NANOS = Duration.ofMillis(2).toNanos();
     private static final long POLL_MS = 250;
     private static final long CLOSE_WAIT_MS_MAX = 2_000;
 
@@ -74,12 +79,14 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     private final InstantSource clock;
     private final int unpublishedCountMax;
     private final UnpublishedChanges unpublished = new UnpublishedChanges();
-    private final BlockingQueue<UnpublishedChanges.Entry> pending;
-    // Bounded by the number of unpublished changes.
+    // Both are bounded by the number of unpublished changes.
+    private final Queue<UnpublishedChanges.Entry> pending = new ConcurrentLinkedQueue<>();
     private final Queue<UnpublishedChanges.Entry> failed = new ConcurrentLinkedQueue<>();
     private final BlockingQueue<ShardEvent> reports = new ArrayBlockingQueue<>(REPORT_COUNT_MAX);
     private final AtomicBoolean closing = new AtomicBoolean();
-    private @Nullable Thread thread;
+    private volatile @Nullable Thread thread;
+    // Whether the thread waits without a timeout, so that a new change must wake it.
+    private volatile boolean idle;
     private volatile @Nullable ShardEngine engine;
     // Confined to the publishing thread.
     private boolean checkpointEnabled = true;
@@ -88,35 +95,29 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
      * Creates a publisher.
      *
      * @param unpublishedCountMax number of unpublished changes at which puts are rejected
-     * @param putsInFlightMax number of puts that may still become durable after that
      */
     public ShardPublisher(
-            NodeId node,
-            ShardEventSink eventSink,
-            InstantSource clock,
-            int unpublishedCountMax,
-            int putsInFlightMax) {
+            NodeId node, ShardEventSink eventSink, InstantSource clock, int unpublishedCountMax) {
         this.node = node;
         this.eventSink = eventSink;
         this.clock = clock;
         this.unpublishedCountMax = unpublishedCountMax;
-        this.pending = new ArrayBlockingQueue<>(unpublishedCountMax + putsInFlightMax);
     }
 
     /** Starts publishing. Call once, with the engine that calls {@link #onDurable}. */
     public void start(ShardEngine engine) {
         this.engine = engine;
-        thread = Thread.ofPlatform().name("publisher-" + node).start(() -> run(engine));
+        Thread publishing =
+                Thread.ofPlatform().name("publisher-" + node).unstarted(() -> run(engine));
+        thread = publishing;
+        publishing.start();
     }
 
     @Override
     public void onDurable(DurableChange change) {
-        if (!pending.offer(unpublished.add(change))) {
-            // The change is not lost: its entry holds back the checkpoint, so the next start
-            // publishes it.
-            LOG.error(
-                    "publish queue is full; the event for {} is deferred until the next start",
-                    change.shard());
+        pending.add(unpublished.add(change));
+        if (idle) {
+            LockSupport.unpark(thread);
         }
     }
 
@@ -169,6 +170,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
         if (!reports.offer(event)) {
             LOG.warn("report queue is full, dropping {}", event);
         }
+        LockSupport.unpark(thread);
     }
 
     /** Queues a report that would not be repeated if dropped. Blocks while the queue is full. */
@@ -177,6 +179,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
             boolean taken = false;
             while (!taken && !closing.get()) {
                 taken = reports.offer(event, POLL_MS, TimeUnit.MILLISECONDS);
+                LockSupport.unpark(thread);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -193,6 +196,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
         if (running == null || !closing.compareAndSet(false, true)) {
             return;
         }
+        LockSupport.unpark(running);
         try {
             if (!running.join(Duration.ofMillis(CLOSE_WAIT_MS_MAX))) {
                 running.interrupt();
@@ -286,8 +290,8 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
         LogPoint checkpointed = engine.openedAt();
         long checkpointedNanos = System.nanoTime();
         while (!closing.get() || unpublished.count() > 0) {
-            UnpublishedChanges.Entry next = pending.poll(POLL_MS, TimeUnit.MILLISECONDS);
-            if (next != null) {
+            awaitNextBatch(checkpointed);
+            for (var next = pending.poll(); next != null; next = pending.poll()) {
                 publish(next);
             }
             retryFailed();
@@ -301,6 +305,32 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
             }
         }
         checkpoint(engine, unpublished.watermark().orElse(checkpointed));
+    }
+
+    /** Waits until a batch is due. A report or {@link #close} ends the wait early. */
+    private void awaitNextBatch(LogPoint checkpointed) throws InterruptedException {
+        idle = true;
+        while (unpublished.count() == 0
+                && unpublished.watermark().orElse(checkpointed).equals(checkpointed)
+                && reports.isEmpty()
+                && !closing.get()
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.park(this);
+        }
+        idle = false;
+        long dueNanos = System.nanoTime() + SharedTicks.nanosUntilNext(BATCH_PERIOD_NANOS);
+        while (dueNanos - System.nanoTime() > 0
+                && reports.isEmpty()
+                && !closing.get()
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(this, dueNanos - System.nanoTime());
+        }
+        if (closing.get() && pending.isEmpty()) {
+            LockSupport.parkNanos(this, CLOSING_PERIOD_NANOS);
+        }
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
     }
 
     /**

@@ -6,9 +6,9 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * Tracks changes that the event log has not yet acknowledged, in the order of the disk's log.
- * Acknowledgements may arrive in any order. The watermark passes a change only after it and all
- * earlier changes are published. Thread-safe.
+ * Tracks changes that the event log has not yet acknowledged, in commit order. Acknowledgements may
+ * arrive in any order. The watermark passes a change only after it and all earlier changes are
+ * published. Thread-safe.
  */
 final class UnpublishedChanges {
     /** One in-flight event. */
@@ -24,7 +24,7 @@ final class UnpublishedChanges {
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
     private Optional<LogPoint> watermark = Optional.empty();
 
-    /** Adds a change. Must be called in log order. */
+    /** Adds a change. Must be called in commit order. */
     synchronized Entry add(DurableChange change) {
         Entry entry = new Entry(change);
         entries.add(entry);

@@ -9,6 +9,7 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.engine.api.EngineHealth;
 import io.cyxcloud.shardstore.engine.api.LatencyWindow;
+import io.cyxcloud.shardstore.engine.write.RejectedPut;
 import io.cyxcloud.shardstore.protocol.NodeReport;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
@@ -17,6 +18,7 @@ import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardHandler;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.shardstore.protocol.ShardReceiver;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
@@ -80,18 +82,17 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
         ByteBuf payload = shard.blocks();
         if (disks.isSaturated()) {
             payload.release();
-            return CompletableFuture.failedFuture(
-                    busy("node " + self + " has too many shard events waiting for the event log"));
+            return CompletableFuture.failedFuture(saturated());
         }
         if (disks.count() == 1) {
-            return disks.put(id, payload, blake3);
+            return disks.put(id, shard, blake3);
         }
         // Finding the shard's disk requires index lookups, which may block on disk reads.
         CompletableFuture<Void> response = new CompletableFuture<>();
         try {
             readers.execute(() -> {
                 var _ =
-                        disks.put(id, payload, blake3)
+                        disks.put(id, shard, blake3)
                                 .whenComplete((ok, failure) -> {
                                     if (failure == null) {
                                         response.complete(null);
@@ -108,26 +109,38 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     }
 
     @Override
+    public ShardReceiver open(PeerIdentity from, ShardId id, int lengthBytesMax) {
+        if (disks.isSaturated()) {
+            return new RejectedPut(saturated());
+        }
+        try {
+            return disks.upload(id, lengthBytesMax, readers);
+        } catch (RejectedExecutionException e) {
+            return new RejectedPut(busy("queue full"));
+        }
+    }
+
+    private ShardException saturated() {
+        return busy("node " + self + " has too many shard events waiting for the event log");
+    }
+
+    @Override
     public CompletableFuture<ShardSlice> get(
             PeerIdentity from, ShardId id, int offset, int lengthBytes) {
         long startNs = System.nanoTime();
-        CompletableFuture<ShardSlice> read =
-                onReader(() -> {
-                    try {
-                        return disks.read(id, offset, lengthBytes);
-                    } catch (ShardException e) {
-                        report(from, id, e);
-                        throw e;
-                    }
-                });
-        return from.role() != PeerRole.GATEWAY
-                ? read
-                : read.whenComplete((_, failure) -> {
-                    if (failure == null) {
-                        gatewayReads.record(System.nanoTime() - startNs);
-                        gatewayReadBytes.add(lengthBytes);
-                    }
-                });
+        return onReader(() -> {
+            try {
+                ShardSlice slice = disks.read(id, offset, lengthBytes);
+                if (from.role() == PeerRole.GATEWAY) {
+                    gatewayReads.record(System.nanoTime() - startNs);
+                    gatewayReadBytes.add(lengthBytes);
+                }
+                return slice;
+            } catch (ShardException e) {
+                report(from, id, e);
+                throw e;
+            }
+        });
     }
 
     /** Returns the latencies of gateway reads since the last call, including queue time. */

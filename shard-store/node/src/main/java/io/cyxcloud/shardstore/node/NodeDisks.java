@@ -8,19 +8,17 @@ import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.engine.api.EngineHealth;
 import io.cyxcloud.shardstore.engine.api.EngineReport;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
-import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
 import io.cyxcloud.shardstore.kafka.ShardPublisher;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.shardstore.protocol.ShardReceiver;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.cyxcloud.shardstore.reconcile.LocalShards;
-import io.netty.buffer.ByteBuf;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -31,6 +29,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
@@ -93,11 +92,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
             Path directory, StorageNodeConfig config, ShardEventSink facts, InstantSource clock) {
         ShardPublisher publisher =
                 new ShardPublisher(
-                        config.id(),
-                        facts,
-                        clock,
-                        config.limits().unpublishedCountMax(),
-                        config.engine().queueCountMax());
+                        config.id(), facts, clock, config.limits().unpublishedCountMax());
         ShardEngine engine =
                 ShardEngine.open(directory, engineConfigFor(directory, config), publisher, clock);
         return new NodeDisk(directory, engine, publisher);
@@ -145,20 +140,42 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     }
 
     /** Stores a shard on one of the disks. See {@link ShardEngine#put}. */
-    public CompletableFuture<Void> put(ShardId id, ByteBuf payload, Bytes blake3) {
+    public CompletableFuture<Void> put(ShardId id, ShardSlice shard, Bytes blake3) {
+        if (disks.size() == 1) {
+            return disks.getFirst().engine().put(id, shard, blake3);
+        }
         NodeDisk disk;
         try {
-            disk =
-                    lookup(id)
-                            .holder()
-                            .orElseGet(
-                                    () -> putsInFlight.computeIfAbsent(id, shard -> chooseDisk()));
+            disk = target(id);
         } catch (ShardException e) {
-            payload.release();
+            shard.blocks().release();
             return CompletableFuture.failedFuture(e);
         }
-        CompletableFuture<Void> done = disk.engine().put(id, payload, blake3);
+        CompletableFuture<Void> done = disk.engine().put(id, shard, blake3);
         return done.whenComplete((ok, failure) -> putsInFlight.remove(id, disk));
+    }
+
+    /**
+     * Starts storing a shard on one of the disks. See {@link ShardEngine#upload}.
+     *
+     * @param lookups runs the search for the shard's disk, which may block
+     */
+    ShardReceiver upload(ShardId id, int lengthBytesMax, Executor lookups) {
+        if (disks.size() == 1) {
+            return disks.getFirst().engine().upload(id, lengthBytesMax);
+        }
+        CompletableFuture<NodeDisk> disk = CompletableFuture.supplyAsync(() -> target(id), lookups);
+        return new DeferredUpload(
+                disk.thenApply(chosen -> chosen.engine().upload(id, lengthBytesMax)),
+                () -> {
+                    var _ = disk.thenAccept(chosen -> putsInFlight.remove(id, chosen));
+                });
+    }
+
+    private NodeDisk target(ShardId id) {
+        return lookup(id)
+                .holder()
+                .orElseGet(() -> putsInFlight.computeIfAbsent(id, shard -> chooseDisk()));
     }
 
     /** Deletes a shard from its disk. See {@link ShardEngine#delete}. */
@@ -178,11 +195,15 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
 
     /** Reads a range of a shard from its disk. See {@link ShardEngine#read}. */
     public ShardSlice read(ShardId id, int offset, int lengthBytes) {
-        return lookup(id)
-                .holderOrThrow()
-                .orElse(activeDisks().getFirst()) // throws NOT_FOUND
-                .engine()
-                .read(id, offset, lengthBytes);
+        return source(id).read(id, offset, lengthBytes);
+    }
+
+    /** Returns the engine that holds a shard, or else one that reports NOT_FOUND. */
+    private ShardEngine source(ShardId id) {
+        if (disks.size() == 1) {
+            return disks.getFirst().engine();
+        }
+        return lookup(id).holderOrThrow().orElseGet(() -> activeDisks().getFirst()).engine();
     }
 
     /** Looks up a shard on all disks. See {@link ShardEngine#stat}. */
@@ -191,26 +212,10 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         return lookup(id).holderOrThrow().flatMap(disk -> disk.engine().stat(id));
     }
 
-    /**
-     * Verifies the block checksums, as the scrubber does, and the BLAKE3 hash of the entire shard.
-     */
+    /** Verifies a shard on its disk. See {@link ShardEngine#verify}. */
     @Override
     public ShardStat verify(ShardId id) {
-        ShardStat stat =
-                stat(id).orElseThrow(() -> new ShardException(ShardFailure.NOT_FOUND, id + ""));
-        ByteBuf blocks = read(id, 0, stat.sizeBytes()).blocks();
-        try {
-            Blake3 hash = new Blake3();
-            for (ByteBuffer part : blocks.nioBuffers()) {
-                hash.update(part);
-            }
-            if (!hash.digest().equals(stat.blake3())) {
-                throw new ShardException(ShardFailure.CORRUPT, id + ": BLAKE3 mismatch");
-            }
-            return stat;
-        } finally {
-            blocks.release();
-        }
+        return source(id).verify(id);
     }
 
     @Override
@@ -250,12 +255,11 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     }
 
     private ShardLookup lookup(ShardId id) {
-        List<NodeDisk> active = activeDisks();
         if (disks.size() == 1) {
             return new ShardLookup(Optional.of(disks.getFirst()), null);
         }
         @Nullable ShardException failure = null;
-        for (NodeDisk disk : active) {
+        for (NodeDisk disk : activeDisks()) {
             try {
                 if (disk.engine().stat(id).isPresent()) {
                     return new ShardLookup(Optional.of(disk), null);
@@ -326,7 +330,12 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
 
     /** Returns whether the backlog of unpublished events is so large that puts must be rejected. */
     boolean isSaturated() {
-        return activeDisks().stream().anyMatch(disk -> disk.publisher().isSaturated());
+        for (NodeDisk disk : disks) {
+            if (disk.publisher().isSaturated() && !disk.engine().isLost()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the publisher for reports that do not belong to a specific disk. */

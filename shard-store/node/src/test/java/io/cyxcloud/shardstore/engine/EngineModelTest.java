@@ -92,7 +92,15 @@ final class EngineModelTest {
 
     private void put() {
         int number = random.nextInt(SHARDS);
-        assertThat(TestShards.outcome(TestShards.put(engine, number))).isEmpty();
+        byte[] bytes = TestShards.bytes(number);
+        CompletableFuture<Void> done =
+                bytes.length > 0 && random.nextBoolean()
+                        ? TestShards.finish(
+                                engine.upload(TestShards.id(number), TestShards.SIZE_BYTES_MAX),
+                                bytes,
+                                0)
+                        : TestShards.put(engine, number);
+        assertThat(TestShards.outcome(done)).isEmpty();
         stored.add(number);
         uncertain.remove(number);
         check(number);

@@ -114,6 +114,26 @@ final class FullDiskTest {
         assertThat(store.read(2)).isEqualTo(SimulatedStore.bytes(2));
     }
 
+    @Test
+    void aStreamedShardIsNotKeptIfTheIndexHasNoSpace() throws IOException {
+        assertThat(delete(1)).isEmpty();
+        SimulatedStore.Upload upload = store.new Upload(1, 0);
+        upload.writePiece();
+        assertThat(delete(2)).isEmpty();
+        store.index.outOfSpace = true;
+        CompletableFuture<Void> done = new CompletableFuture<>();
+
+        store.log.commit(List.of(upload.finish(done)));
+
+        assertThat(failure(done)).contains(ShardFailure.DISK_FULL);
+        store.index.outOfSpace = false;
+        assertThat(put(2)).isEmpty();
+        store.index.lose();
+        store.open();
+        assertThat(store.index.find(SimulatedStore.id(1))).isEmpty();
+        assertThat(store.read(2)).isEqualTo(SimulatedStore.bytes(2));
+    }
+
     private void leaveFree(long bytes) {
         store.files.freeBytes += bytes - store.files.freeBytes();
     }
@@ -147,7 +167,7 @@ final class FullDiskTest {
 
     private Optional<ShardFailure> put(int number) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        store.log.commit(store.put(number, done).stream().toList());
+        store.log.commit(List.of(store.put(number, done)));
         return failure(done);
     }
 

@@ -32,6 +32,8 @@ final class MemoryIndex implements ShardIndex, IndexSource {
         final Set<Long> obsolete = new HashSet<>();
         final Map<String, LogPoint> marks = new HashMap<>();
 
+        List<LogPoint> reservations = List.of();
+
         State copy() {
             State copy = new State();
             copy.shards.putAll(shards);
@@ -40,6 +42,7 @@ final class MemoryIndex implements ShardIndex, IndexSource {
             copy.live.putAll(live);
             copy.obsolete.addAll(obsolete);
             copy.marks.putAll(marks);
+            copy.reservations = reservations;
             return copy;
         }
 
@@ -58,6 +61,7 @@ final class MemoryIndex implements ShardIndex, IndexSource {
             });
             if (changes.checkpoint != null) {
                 marks.put("checkpoint", changes.checkpoint);
+                reservations = changes.reservations;
             }
         }
 
@@ -146,6 +150,11 @@ final class MemoryIndex implements ShardIndex, IndexSource {
             throw new IndexException(new IOException("While appending: No space left on device"));
         }
         change(state -> state.apply(changes));
+    }
+
+    @Override
+    public List<LogPoint> reservations() {
+        return visible.reservations;
     }
 
     @Override

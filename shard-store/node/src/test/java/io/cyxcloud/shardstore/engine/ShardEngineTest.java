@@ -88,7 +88,7 @@ final class ShardEngineTest {
                 queueBytesMax,
                 queueCountMax,
                 400 << 10,
-                1,
+                0,
                 true,
                 DiskMaintenanceConfig.standard());
     }
@@ -112,16 +112,16 @@ final class ShardEngineTest {
     }
 
     @Test
-    void rejectsHashMismatch() {
-        ByteBuf payload = TestShards.payload(BIG);
+    void verificationFindsAWrongHashAndAPutRepairsIt() {
+        ShardId id = TestShards.id(BIG);
+        assertStored(engine.put(id, TestShards.payload(BIG + 14), TestShards.hash(BIG)));
 
-        assertFails(
-                ShardFailure.CORRUPT,
-                engine.put(TestShards.id(BIG), payload, TestShards.hash(BIG + 1)));
+        assertThatThrownBy(() -> engine.verify(id))
+                .hasMessageContaining("CORRUPT")
+                .hasMessageContaining("BLAKE3");
 
-        assertThat(payload.refCnt()).isZero();
-        assertThat(engine.stat(TestShards.id(BIG))).isEmpty();
-        assertThat(engine.queuedCount()).isZero();
+        assertStored(TestShards.put(engine, BIG));
+        assertThat(engine.verify(id).blake3()).isEqualTo(TestShards.hash(BIG));
     }
 
     @Test

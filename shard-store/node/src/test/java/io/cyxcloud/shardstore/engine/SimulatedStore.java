@@ -14,10 +14,10 @@ import io.cyxcloud.shardstore.engine.log.RecordCodec;
 import io.cyxcloud.shardstore.engine.log.RecordHeader;
 import io.cyxcloud.shardstore.engine.log.RecordKind;
 import io.cyxcloud.shardstore.engine.log.RecordReader;
+import io.cyxcloud.shardstore.engine.log.Reservation;
 import io.cyxcloud.shardstore.engine.maintenance.Compactor;
 import io.cyxcloud.shardstore.engine.maintenance.Scrubber;
 import io.cyxcloud.shardstore.engine.write.CommitLog;
-import io.cyxcloud.shardstore.engine.write.PutVerifier;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
@@ -26,7 +26,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -52,7 +51,7 @@ final class SimulatedStore {
                     1 << 20,
                     64,
                     48 << 10,
-                    1,
+                    0,
                     false,
                     new DiskMaintenanceConfig(
                             30, 1, Duration.ofDays(1), 1, Duration.ofDays(1), Duration.ofDays(1)));
@@ -63,9 +62,7 @@ final class SimulatedStore {
     final SimulatedFiles files = new SimulatedFiles(faults);
     final MemoryIndex index = new MemoryIndex(faults);
     final Set<ShardId> reportedCorrupt = new HashSet<>();
-    private final ArrayDeque<PendingRecord> checked = new ArrayDeque<>();
-    private final PutVerifier verifier =
-            new PutVerifier("test", files, index, CONFIG, checked::add);
+
     private final EngineListener listener =
             new EngineListener() {
                 @Override
@@ -116,24 +113,59 @@ final class SimulatedStore {
         return IDS.get(number);
     }
 
-    /**
-     * Returns a verified put that is ready to commit, or empty if verification already completed
-     * it.
-     */
-    Optional<PendingRecord> put(int number, CompletableFuture<Void> done) {
-        byte[] bytes = bytes(number);
-        RecordHeader header =
-                new RecordHeader(RecordKind.SHARD, id(number), bytes.length, HASHES.get(number), 7);
-        checked.clear();
-        PendingRecord record =
-                new PendingRecord(
-                        PendingRecord.Purpose.PUT,
-                        header,
-                        Unpooled.wrappedBuffer(bytes),
-                        () -> {},
-                        done);
-        verifier.verify(record);
-        return Optional.ofNullable(checked.poll());
+    PendingRecord put(int number, CompletableFuture<Void> done) {
+        return shardRecord(number, false, done);
+    }
+
+    private static PendingRecord shardRecord(
+            int number, boolean streamed, CompletableFuture<Void> done) {
+        ByteBuf payload = Unpooled.wrappedBuffer(bytes(number));
+        return new PendingRecord(
+                PendingRecord.Purpose.PUT,
+                new RecordHeader(
+                        RecordKind.SHARD,
+                        id(number),
+                        payload.readableBytes(),
+                        HASHES.get(number),
+                        7,
+                        streamed),
+                streamed ? Unpooled.EMPTY_BUFFER : payload,
+                ShardSlice.crcsOf(payload),
+                () -> {},
+                done);
+    }
+
+    /** A non-empty shard that is streamed one page at a time. */
+    final class Upload {
+        final int number;
+        final Reservation reservation;
+        private int offset;
+
+        Upload(int number, int spareBytes) {
+            this.number = number;
+            this.reservation =
+                    new Reservation(PendingRecord.Purpose.PUT, bytes(number).length + spareBytes);
+        }
+
+        boolean isWritten() {
+            return offset == bytes(number).length;
+        }
+
+        void writePiece() {
+            int length = Math.min(RecordCodec.ALIGNMENT_BYTES, bytes(number).length - offset);
+            var _ = log.write(reservation, Unpooled.wrappedBuffer(bytes(number), offset, length));
+            offset += length;
+        }
+
+        /** Writes the remaining pieces and returns the record to commit. */
+        PendingRecord finish(CompletableFuture<Void> done) {
+            while (!isWritten()) {
+                writePiece();
+            }
+            PendingRecord record = shardRecord(number, true, done);
+            record.setReservation(reservation);
+            return record;
+        }
     }
 
     PendingRecord delete(int number, CompletableFuture<Void> done) {
@@ -141,6 +173,7 @@ final class SimulatedStore {
                 PendingRecord.Purpose.DELETE,
                 RecordHeader.tombstone(id(number), 8),
                 Unpooled.EMPTY_BUFFER,
+                new int[0],
                 () -> {},
                 done);
     }
@@ -164,8 +197,8 @@ final class SimulatedStore {
                 live.merge(entry.position().segment(), entry.recordBytes(), Long::sum));
         for (int number = 0; number < NUMBERS; number++) {
             index.tombstone(id(number))
-                    .ifPresent(
-                            at -> live.merge(at.segment(), RecordCodec.recordBytes(0), Long::sum));
+                    .ifPresent(at ->
+                            live.merge(at.segment(), RecordCodec.recordBytes(0, false), Long::sum));
         }
         usage.all()
                 .forEach((segment, used) -> {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.cyxcloud.shardstore.engine.api.SpacePressure;
+import io.cyxcloud.shardstore.engine.log.IndexEntry;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
 import io.cyxcloud.shardstore.engine.log.PendingRecord;
 import io.cyxcloud.shardstore.engine.log.RecordHeader;
@@ -34,13 +35,14 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the engine's components against a model under random puts, deletes, reads, compactions,
- * scrubs, crashes, mid-step power cuts, lost indexes, write failures, full disks and bit flips. Use
- * {@code -Dseed=N} to replay one seed and {@code -Dseeds=N -Dseconds=S} to run more.
+ * Checks the engine's components against a model under random puts, uploads, deletes, reads,
+ * compactions, scrubs, crashes, mid-step power cuts, lost indexes, write failures, full disks and
+ * bit flips. Use {@code -Dseed=N} to replay one seed and {@code -Dseeds=N -Dseconds=S} to run more.
  */
 final class StoreModelTest {
     private static final int SEEDS = Integer.getInteger("seeds", 3000);
     private static final int STEPS = 120;
+    private static final int UPLOADS_MAX = 4;
     private static final int WORKERS = Math.min(4, Runtime.getRuntime().availableProcessors());
     private static final long NANOS_MAX = Long.getLong("seconds", 45) * 1_000_000_000L;
     private static final int NUMBERS = SimulatedStore.NUMBERS;
@@ -53,6 +55,7 @@ final class StoreModelTest {
     // wrong bytes.
     private final Set<Integer> damaged = new HashSet<>();
     private final Set<LogPoint> flipped = new HashSet<>();
+    private final List<SimulatedStore.Upload> uploads = new ArrayList<>();
     private Random random = new Random(0);
     private SimulatedStore store = new SimulatedStore();
     private final List<String> history = new ArrayList<>();
@@ -130,6 +133,7 @@ final class StoreModelTest {
         store = new SimulatedStore();
         List.of(stored, indeterminate, damaged).forEach(Set::clear);
         flipped.clear();
+        uploads.clear();
         history.clear();
         try {
             store.open();
@@ -159,7 +163,9 @@ final class StoreModelTest {
 
     private void runRandomAction() throws IOException {
         int dice = random.nextInt(100);
-        if (dice < 40) {
+        if (dice < 20) {
+            stepUploads();
+        } else if (dice < 40) {
             commit(1 + random.nextInt(4), 70);
         } else if (dice < 55) {
             commit(1 + random.nextInt(6), 20);
@@ -212,7 +218,7 @@ final class StoreModelTest {
             }
             CompletableFuture<Void> done = new CompletableFuture<>();
             if (put) {
-                store.put(number, done).ifPresent(batch::add);
+                batch.add(store.put(number, done));
             } else {
                 batch.add(store.delete(number, done));
             }
@@ -220,6 +226,70 @@ final class StoreModelTest {
         }
         store.log.commit(batch);
         completions.forEach(Runnable::run);
+    }
+
+    /**
+     * Starts, continues, aborts or finishes streamed shards, which stay open across other steps.
+     */
+    private void stepUploads() {
+        for (int steps = 1 + random.nextInt(3); steps > 0; steps--) {
+            int dice = random.nextInt(10);
+            if (uploads.isEmpty() || (dice < 4 && uploads.size() < UPLOADS_MAX)) {
+                startUpload(1 + random.nextInt(NUMBERS - 1), random.nextInt(3) * 7_000);
+                continue;
+            }
+            SimulatedStore.Upload upload = uploads.get(random.nextInt(uploads.size()));
+            if (dice == 4) {
+                recordStep("abort upload of " + upload.number);
+                uploads.remove(upload);
+                store.log.abort(upload.reservation);
+            } else if (dice == 5 && !upload.isWritten()) {
+                recordStep("piece of " + upload.number);
+                upload.writePiece();
+            } else {
+                finishUpload(upload);
+            }
+        }
+        for (SimulatedStore.Upload upload : uploads) {
+            if (upload.reservation.failure() == null) {
+                assertThat(store.log.end()).isLessThanOrEqualTo(upload.reservation.position());
+            }
+        }
+    }
+
+    private SimulatedStore.Upload startUpload(int number, int spareBytes) {
+        recordStep("start upload of " + number + " with " + spareBytes + " spare bytes");
+        SimulatedStore.Upload upload = store.new Upload(number, spareBytes);
+        uploads.add(upload);
+        upload.writePiece();
+        return upload;
+    }
+
+    private void finishUpload(SimulatedStore.Upload upload) {
+        int number = upload.number;
+        recordStep("finish upload of " + number);
+        uploads.remove(upload);
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        PendingRecord record = upload.finish(done);
+        if (!stored.contains(number)) {
+            indeterminate.add(number);
+        }
+        store.log.commit(List.of(record));
+        if (done.isCompletedExceptionally()
+                && ShardException.of(done.exceptionNow()).failure() == ShardFailure.BUSY) {
+            recordStep("  overtaken");
+            LogPoint latest =
+                    store.index
+                            .find(SimulatedStore.id(number))
+                            .map(IndexEntry::position)
+                            .or(() -> store.index.tombstone(SimulatedStore.id(number)))
+                            .orElseThrow();
+            assertThat(latest).isGreaterThan(upload.reservation.position());
+            indeterminate.remove(number);
+            check(number);
+        } else {
+            applyOutcome(number, true, done);
+        }
     }
 
     private void applyOutcome(int number, boolean put, CompletableFuture<Void> done) {
@@ -244,7 +314,11 @@ final class StoreModelTest {
     private void failingWrite() {
         recordStep("failing write");
         store.faults.scheduleFailure(1 + random.nextInt(4), "Input/output error");
-        commit(1 + random.nextInt(3), 60);
+        if (random.nextBoolean()) {
+            stepUploads();
+        } else {
+            commit(1 + random.nextInt(3), 60);
+        }
         store.faults.reset();
     }
 
@@ -260,6 +334,9 @@ final class StoreModelTest {
                                 : random.nextLong(limit));
         store.files.punchesHoles = random.nextInt(4) > 0;
         try {
+            if (random.nextBoolean()) {
+                stepUploads();
+            }
             commit(1 + random.nextInt(3), 60);
             for (int step = 0; step < 2; step++) { // The first step may only seal the open segment.
                 var _ = store.compactor.step(SpacePressure.FULL, bytes -> random.nextInt(8) > 0);
@@ -287,6 +364,7 @@ final class StoreModelTest {
     }
 
     private void reopen() throws IOException {
+        uploads.clear();
         store.open();
         Set.copyOf(indeterminate).forEach(this::resolve);
         checkAll();
@@ -419,9 +497,16 @@ final class StoreModelTest {
 
     private void runScenario() throws IOException {
         for (int round = 0; round < 3; round++) {
+            // These stay open while later records are committed and segments are compacted.
+            SimulatedStore.Upload early = startUpload(18 + round, 9_000);
+            SimulatedStore.Upload aborted = startUpload(1, 0);
+            SimulatedStore.Upload late = startUpload(21 + round, 0);
             for (int i = 0; i < 6; i++) {
                 applyOperation(round * 6 + i, true);
             }
+            finishUpload(early);
+            uploads.remove(aborted);
+            store.log.abort(aborted.reservation);
             for (int i = 0; i < 5; i++) {
                 applyOperation(round * 6 + i, false);
             }
@@ -429,6 +514,7 @@ final class StoreModelTest {
             while (store.compactor.step(SpacePressure.LOW, bytes -> true)) {
                 store.checkUsage();
             }
+            finishUpload(late);
         }
     }
 
@@ -438,7 +524,7 @@ final class StoreModelTest {
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (put) {
-            store.put(number, done).ifPresent(record -> store.log.commit(List.of(record)));
+            store.log.commit(List.of(store.put(number, done)));
         } else {
             store.log.commit(List.of(store.delete(number, done)));
         }

@@ -9,6 +9,9 @@ import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.shardstore.protocol.ShardLimits;
+import io.cyxcloud.shardstore.protocol.ShardReceiver;
+import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.Optional;
@@ -34,7 +37,7 @@ public final class TestShards {
                     4L << 20,
                     256,
                     400 << 10,
-                    2,
+                    1 << 20,
                     true,
                     DiskMaintenanceConfig.standard());
 
@@ -59,6 +62,26 @@ public final class TestShards {
     public static CompletableFuture<Void> put(ShardEngine engine, int number) {
         byte[] bytes = bytes(number);
         return engine.put(id(number), payload(number), Blake3.hash(bytes));
+    }
+
+    /** Returns the piece of a shard from a block boundary to {@code to}, in pooled memory. */
+    static ShardSlice piece(byte[] bytes, int from, int to) {
+        return ShardSlice.of(
+                ByteBufAllocator.DEFAULT.directBuffer().writeBytes(bytes, from, to - from),
+                ShardSlice.firstBlockOf(from));
+    }
+
+    /** Writes a shard from {@code from} on, block by block without waiting, and finishes it. */
+    static CompletableFuture<Void> finish(ShardReceiver upload, byte[] bytes, int from) {
+        for (int at = from; at < bytes.length; at += ShardLimits.BLOCK_SIZE_BYTES) {
+            var _ =
+                    upload.write(
+                            piece(
+                                    bytes,
+                                    at,
+                                    Math.min(bytes.length, at + ShardLimits.BLOCK_SIZE_BYTES)));
+        }
+        return upload.finish(Blake3.hash(bytes));
     }
 
     public static byte[] read(ShardEngine engine, int number, int offset, int lengthBytes) {

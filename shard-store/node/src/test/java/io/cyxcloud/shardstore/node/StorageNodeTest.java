@@ -29,6 +29,7 @@ import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardHandler;
+import io.cyxcloud.shardstore.protocol.ShardReceiver;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.server.ServerLimits;
 import io.cyxcloud.shardstore.server.ServerStats;
@@ -427,7 +428,7 @@ final class StorageNodeTest {
         assertThat(listed)
                 .isEqualTo(IntStream.range(5, 15).mapToObj(StorageNodeTest::shard).toList());
         long used = node.disks().usedBytes();
-        put(7);
+        putWithRetries(7, 8);
         assertThat(node.disks().usedBytes()).isEqualTo(used);
         node.disks().delete(shard(7)).join();
         assertThat(isStored(7)).isFalse();
@@ -435,6 +436,24 @@ final class StorageNodeTest {
                 .until(() ->
                         eventLog.events.contains(
                                 new ShardEvent.ShardDeleted(shard(7), ID, NOW.toEpochMilli())));
+    }
+
+    @Test
+    void streamsAShardToOneOfSeveralDisksAndPublishesIt() throws IOException {
+        startOnThreeDisks();
+        for (int attempt = 0; attempt < 3; attempt++) {
+            ShardReceiver upload = listener.handler.open(GATEWAY, shard(1), 1 << 20);
+            var _ = upload.write(ShardSlice.of(Unpooled.wrappedBuffer(bytes(1)), 0));
+            upload.finish(Blake3.hash(bytes(1))).join();
+        }
+
+        assertThat(listener.handler.verify(GATEWAY, shard(1)).join().sizeBytes())
+                .isEqualTo(bytes(1).length);
+        assertThat(node.disks().engines())
+                .filteredOn(engine -> engine.stat(shard(1)).isPresent())
+                .hasSize(1);
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(eventLog.events).containsExactly(storedEvent(1)));
     }
 
     private void putWithRetries(int from, int to) {
@@ -536,6 +555,7 @@ final class StorageNodeTest {
         for (String file : List.of("node-id", "node-start")) {
             Files.copy(directory.resolve(file), copy.resolve(file));
         }
+        await().atMost(TIMEOUT).until(() -> !eventLog.heartbeats.isEmpty());
         Incarnation first = Incarnation.of(eventLog.heartbeats.getFirst());
         HeartbeatSource beating =
                 (id, sink) -> {

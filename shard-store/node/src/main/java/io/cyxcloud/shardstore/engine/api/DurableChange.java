@@ -11,14 +11,22 @@ public sealed interface DurableChange permits StoredShard, DeletedShard {
     /** Returns the time at which the node accepted the operation, in Unix ms. */
     long atMs();
 
-    /** Returns the log position just after this change's record. */
+    /**
+     * Returns a log position before which every record belongs to this change or an earlier one:
+     * the end of this change's record, unless streamed records are committed out of log order.
+     */
     LogPoint end();
 
-    static DurableChange of(RecordHeader header, LogPoint at) {
+    static DurableChange of(RecordHeader header, LogPoint end) {
         return switch (header.kind()) {
-            case SHARD -> StoredShard.of(header, at);
-            case TOMBSTONE ->
-                    new DeletedShard(header.shard(), header.atMs(), at.plus(header.recordBytes()));
+            case SHARD ->
+                    new StoredShard(
+                            header.shard(),
+                            header.sizeBytes(),
+                            header.blake3(),
+                            header.atMs(),
+                            end);
+            case TOMBSTONE -> new DeletedShard(header.shard(), header.atMs(), end);
         };
     }
 }

@@ -11,11 +11,13 @@ import java.time.Duration;
  * @param freeBytesMin free file system space below which puts get DISK_FULL
  * @param shardSizeBytesMax larger shards get REJECTED
  * @param segmentSizeBytesMax a segment is sealed before it exceeds this size
- * @param queueBytesMax maximum bytes accepted but not yet durable; further puts get BUSY
+ * @param queueBytesMax maximum bytes of whole shards accepted but not yet durable; further puts get
+ *     BUSY
  * @param queueCountMax maximum records accepted but not yet durable; further puts get BUSY
  * @param batchBytesMax maximum bytes per fdatasync; also the length of the log tail that is fully
  *     verified after a crash
- * @param hashThreads number of threads that verify the hashes of incoming shards
+ * @param coalesceBytesMax memory for joining the pieces of streamed shards into larger writes; 0
+ *     writes each piece by itself
  * @param directWrites whether to use O_DIRECT where the file system supports it
  * @param maintenance background maintenance settings
  */
@@ -27,7 +29,7 @@ public record EngineConfig(
         long queueBytesMax,
         int queueCountMax,
         long batchBytesMax,
-        int hashThreads,
+        long coalesceBytesMax,
         boolean directWrites,
         DiskMaintenanceConfig maintenance) {
     /** A record's offset in pages must fit in 31 bits. */
@@ -47,7 +49,7 @@ public record EngineConfig(
                 "shardSizeBytesMax",
                 shardSizeBytesMax,
                 "1.." + ShardLimits.SHARD_SIZE_BYTES_MAX);
-        long recordBytesMax = RecordCodec.recordBytes(shardSizeBytesMax);
+        long recordBytesMax = RecordCodec.recordBytes(shardSizeBytesMax, true);
         String oneRecord = ">= " + recordBytesMax + ", the largest record size";
         require(
                 segmentSizeBytesMax >= recordBytesMax,
@@ -62,12 +64,12 @@ public record EngineConfig(
         require(queueBytesMax >= recordBytesMax, "queueBytesMax", queueBytesMax, oneRecord);
         require(queueCountMax > 0, "queueCountMax", queueCountMax, "> 0");
         require(batchBytesMax >= recordBytesMax, "batchBytesMax", batchBytesMax, oneRecord);
-        require(hashThreads > 0, "hashThreads", hashThreads, "> 0");
+        require(coalesceBytesMax >= 0, "coalesceBytesMax", coalesceBytesMax, ">= 0");
     }
 
     /**
-     * Returns the defaults: 256 MiB segments, and 40 MiB or 1,024 records in flight. An RS(10,4)
-     * shard is 410 KiB.
+     * Returns the defaults: 256 MiB segments, 40 MiB or 1,024 records in flight, and 4 MiB for
+     * coalescing.
      */
     public static EngineConfig ofCapacity(long capacityBytes) {
         return of(capacityBytes, DiskMaintenanceConfig.standard());
@@ -88,7 +90,7 @@ public record EngineConfig(
                 40L << 20,
                 1024,
                 40L << 20,
-                1,
+                4L << 20,
                 true,
                 maintenance);
     }
@@ -116,7 +118,7 @@ public record EngineConfig(
                 queueBytesMax,
                 queueCountMax,
                 batchBytesMax,
-                hashThreads,
+                coalesceBytesMax,
                 directWrites,
                 maintenance);
     }

@@ -6,7 +6,7 @@ import io.cyxcloud.events.value.ShardId;
 public interface EngineListener {
     /**
      * Called after a shard write or deletion is durable and before it is acknowledged. Calls are
-     * serialized in log order.
+     * serialized in commit order.
      */
     void onDurable(DurableChange change);
 

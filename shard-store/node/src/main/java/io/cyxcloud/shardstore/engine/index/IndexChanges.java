@@ -5,6 +5,7 @@ import io.cyxcloud.shardstore.engine.log.IndexEntry;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,4 +32,7 @@ public final class IndexChanges {
 
     /** The position from which recovery must replay the log, or null to leave it unchanged. */
     @Nullable public LogPoint checkpoint;
+
+    /** Stored with the checkpoint; see {@link ShardIndex#reservations}. */
+    public List<LogPoint> reservations = List.of();
 }

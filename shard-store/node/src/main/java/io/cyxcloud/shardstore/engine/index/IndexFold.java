@@ -7,9 +7,11 @@ import io.cyxcloud.shardstore.engine.log.RecordCodec;
 import io.cyxcloud.shardstore.engine.log.RecordHeader;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Folds records in log order into index updates: each shard's live record, the dead records still
@@ -20,12 +22,15 @@ import java.util.Set;
  * rebuilding the index from the segments would resurrect the shard.
  */
 public final class IndexFold {
-    private static final long TOMBSTONE_BYTES = RecordCodec.recordBytes(0);
+    private static final long TOMBSTONE_BYTES = RecordCodec.recordBytes(0, false);
 
     private final ShardIndex index;
     private final SegmentUsage usage;
     private final IndexChanges changes = new IndexChanges();
     private final Map<ShardId, Set<Long>> newDeadSegments = new HashMap<>();
+    // The last lookup, because a put looks its shard up before it is folded.
+    private @Nullable ShardId lastShard;
+    private Optional<IndexEntry> lastEntry = Optional.empty();
     private int count;
 
     public IndexFold(ShardIndex index, SegmentUsage usage) {
@@ -40,7 +45,19 @@ public final class IndexFold {
 
     public Optional<IndexEntry> find(ShardId shard) {
         Optional<IndexEntry> staged = changes.shards.get(shard);
-        return staged != null ? staged : index.find(shard);
+        if (staged != null) {
+            return staged;
+        }
+        if (!shard.equals(lastShard)) {
+            lastEntry = index.find(shard);
+            lastShard = shard;
+        }
+        return lastEntry;
+    }
+
+    /** Returns whether this fold has changed the shard's entry. */
+    public boolean hasChanged(ShardId shard) {
+        return changes.shards.containsKey(shard);
     }
 
     public Optional<LogPoint> tombstone(ShardId shard) {
@@ -146,13 +163,23 @@ public final class IndexFold {
         return tombstone.compareTo(published) >= 0 || hasDead(shard);
     }
 
-    /** Applies the changes to the index. The fold must not be reused. */
-    public void apply(LogPoint checkpoint) {
+    /**
+     * Applies the changes to the index. The fold must not be reused.
+     *
+     * @param reservations see {@link ShardIndex#reservations}
+     */
+    public void apply(LogPoint checkpoint, List<LogPoint> reservations) {
+        changes.reservations = reservations;
         changes.checkpoint = checkpoint;
         index.apply(changes);
-        changes.liveBytes.forEach(
-                (segment, live) -> live.ifPresent(l -> usage.setLiveBytes(segment, l)));
-        changes.obsolete.keySet().forEach(usage::remove);
+        for (var live : changes.liveBytes.entrySet()) {
+            if (live.getValue().isPresent()) {
+                usage.setLiveBytes(live.getKey(), live.getValue().get());
+            }
+        }
+        for (long segment : changes.obsolete.keySet()) {
+            usage.remove(segment);
+        }
     }
 
     private boolean exists(long segment) {

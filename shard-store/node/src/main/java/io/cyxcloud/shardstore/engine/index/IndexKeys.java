@@ -5,7 +5,9 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.UUID;
 
 /**
@@ -17,7 +19,7 @@ import java.util.UUID;
  *   d SHARD SEGMENT   the segment holds a dead record of the shard
  *   l SEGMENT         live bytes in the segment
  *   f SEGMENT         the segment is obsolete and its file may be deleted
- *   m c, m p, m u     log positions: checkpoint, published, scrubbed
+ *   m c, m p, m u     log positions: checkpoint and reservations, published, scrubbed
  *   m v               index format version
  * </pre>
  */
@@ -32,6 +34,8 @@ final class IndexKeys {
 
     /** Stream id, chunk index and shard index. */
     private static final int SHARD_BYTES = 2 * Long.BYTES + Integer.BYTES + Short.BYTES;
+
+    private static final int POINT_BYTES = 2 * Long.BYTES;
 
     private IndexKeys() {}
 
@@ -74,10 +78,28 @@ final class IndexKeys {
     }
 
     static byte[] encode(LogPoint point) {
-        return ByteBuffer.allocate(2 * Long.BYTES)
+        return ByteBuffer.allocate(POINT_BYTES)
                 .putLong(point.segment())
                 .putLong(point.offset())
                 .array();
+    }
+
+    static byte[] encode(LogPoint checkpoint, List<LogPoint> reservations) {
+        ByteBuffer out = ByteBuffer.allocate((1 + reservations.size()) * POINT_BYTES);
+        out.putLong(checkpoint.segment()).putLong(checkpoint.offset());
+        for (LogPoint at : reservations) {
+            out.putLong(at.segment()).putLong(at.offset());
+        }
+        return out.array();
+    }
+
+    static List<LogPoint> reservations(byte[] checkpoint) {
+        ByteBuffer in = ByteBuffer.wrap(checkpoint).position(POINT_BYTES);
+        List<LogPoint> positions = new ArrayList<>();
+        while (in.hasRemaining()) {
+            positions.add(new LogPoint(in.getLong(), in.getLong()));
+        }
+        return positions;
     }
 
     static LogPoint point(byte[] value) {

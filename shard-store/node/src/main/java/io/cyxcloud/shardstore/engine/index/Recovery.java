@@ -8,7 +8,9 @@ import io.cyxcloud.shardstore.engine.log.SegmentFile;
 import io.cyxcloud.shardstore.engine.log.SegmentFiles;
 import io.cyxcloud.shardstore.engine.log.SegmentScan;
 import java.io.IOException;
+import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,6 +91,13 @@ public final class Recovery {
             throws IOException {
         LogPoint end = from;
         SegmentScan scan = new SegmentScan(files);
+        // Streamed records that were committed after the checkpoint had passed them.
+        for (LogPoint at : index.reservations()) {
+            Optional<RecordHeader> header = scan.read(at, sizes.getOrDefault(at.segment(), 0L));
+            if (header.isPresent()) {
+                fold.add(header.get(), at);
+            }
+        }
         for (var segment : sizes.tailMap(from.segment()).entrySet()) {
             boolean last = segment.getKey().equals(sizes.lastKey());
             long size = segment.getValue();
@@ -97,14 +106,14 @@ public final class Recovery {
             long verifyFrom = last ? size - tailBytes : size;
             end = scan.scan(start, size, verifyFrom, this::foldRecord, this::wipe);
         }
-        fold.apply(end);
+        fold.apply(end, List.of());
         return end;
     }
 
     private void foldRecord(RecordHeader header, LogPoint at) {
         fold.add(header, at);
         if (fold.count() >= FOLD_COUNT_MAX) {
-            fold.apply(at);
+            fold.apply(at, List.of());
             fold = new IndexFold(index, usage);
         }
     }

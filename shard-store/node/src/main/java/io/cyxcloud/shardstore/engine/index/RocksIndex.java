@@ -51,7 +51,7 @@ public final class RocksIndex implements ShardIndex {
     private static final int OPEN_FILES_MAX = 32;
     private static final int BLOOM_BITS = 10;
     private static final byte[] EMPTY_VALUE = {};
-    private static final byte[] FORMAT = {2};
+    private static final byte[] FORMAT = {3};
 
     private final BloomFilter bloom = new BloomFilter(BLOOM_BITS);
     private final Cache cache = new LRUCache(CACHE_BYTES);
@@ -177,7 +177,9 @@ public final class RocksIndex implements ShardIndex {
                 set(batch, key, change.getValue() ? Optional.of(EMPTY_VALUE) : Optional.empty());
             }
             if (changes.checkpoint != null) {
-                batch.put(IndexKeys.CHECKPOINT, IndexKeys.encode(changes.checkpoint));
+                batch.put(
+                        IndexKeys.CHECKPOINT,
+                        IndexKeys.encode(changes.checkpoint, changes.reservations));
             }
             db.write(unlogged, batch);
         } catch (RocksDBException e) {
@@ -197,6 +199,11 @@ public final class RocksIndex implements ShardIndex {
     @Override
     public Optional<LogPoint> checkpoint() {
         return value(IndexKeys.CHECKPOINT).map(IndexKeys::point);
+    }
+
+    @Override
+    public List<LogPoint> reservations() {
+        return value(IndexKeys.CHECKPOINT).map(IndexKeys::reservations).orElse(List.of());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.cyxcloud.shardstore.engine.index;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Tracks the total and live bytes of each segment. Updated under the {@link
@@ -12,7 +13,7 @@ public final class SegmentUsage {
     /**
      * The usage of one segment.
      *
-     * @param sizeBytes file size
+     * @param sizeBytes file size, including reservations
      * @param liveBytes size of the current shard records and of the tombstones that are still
      *     needed
      */
@@ -26,13 +27,15 @@ public final class SegmentUsage {
 
     private final ConcurrentSkipListMap<Long, Sizes> segments = new ConcurrentSkipListMap<>();
     private volatile Copied copied = new Copied(0, 0);
+    private final AtomicLong totalBytes = new AtomicLong();
 
     /** Creates the tracker, ignoring live byte counts of segments whose files no longer exist. */
     public static SegmentUsage of(Map<Long, Long> sizes, Map<Long, Long> liveBytes) {
         SegmentUsage use = new SegmentUsage();
-        sizes.forEach((segment, setSizeBytes) ->
-                use.segments.put(
-                        segment, new Sizes(setSizeBytes, liveBytes.getOrDefault(segment, 0L))));
+        for (var segment : sizes.entrySet()) {
+            use.setSizeBytes(segment.getKey(), segment.getValue());
+            use.setLiveBytes(segment.getKey(), liveBytes.getOrDefault(segment.getKey(), 0L));
+        }
         return use;
     }
 
@@ -46,18 +49,22 @@ public final class SegmentUsage {
     }
 
     void setLiveBytes(long segment, long liveBytes) {
-        segments.computeIfPresent(segment, (id, use) -> new Sizes(use.sizeBytes, liveBytes));
+        Sizes before = segments.get(segment);
+        if (before != null) {
+            segments.put(segment, new Sizes(before.sizeBytes, liveBytes));
+        }
     }
 
     public void setSizeBytes(long segment, long sizeBytes) {
-        segments.merge(
-                segment,
-                new Sizes(sizeBytes, 0),
-                (before, fresh) -> new Sizes(sizeBytes, before.liveBytes));
+        Sizes before = segments.put(segment, new Sizes(sizeBytes, liveBytes(segment)));
+        totalBytes.addAndGet(sizeBytes - (before == null ? 0 : before.sizeBytes));
     }
 
     public void remove(long segment) {
-        segments.remove(segment);
+        Sizes before = segments.remove(segment);
+        if (before != null) {
+            totalBytes.addAndGet(-before.sizeBytes);
+        }
     }
 
     /** Returns a live view in log order. */
@@ -66,7 +73,7 @@ public final class SegmentUsage {
     }
 
     public long sizeBytes() {
-        return segments.values().stream().mapToLong(Sizes::sizeBytes).sum();
+        return totalBytes.get();
     }
 
     /** Records how much of the segment under compaction exists twice; 0 when that has ended. */

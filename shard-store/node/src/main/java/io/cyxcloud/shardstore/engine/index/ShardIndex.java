@@ -3,6 +3,7 @@ package io.cyxcloud.shardstore.engine.index;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.engine.log.IndexEntry;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -41,6 +42,12 @@ public interface ShardIndex extends AutoCloseable {
 
     /** Returns the position from which recovery must replay the log, or empty for a new index. */
     Optional<LogPoint> checkpoint();
+
+    /**
+     * Returns the positions before the checkpoint at which streamed records were still being
+     * written, in log order. Recovery must check them too.
+     */
+    List<LogPoint> reservations();
 
     /** Returns the live bytes of each segment that has or had live records. */
     Map<Long, Long> liveBytes();

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -27,8 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores segments as files in one directory, starting with {@code segment-0000000000.seg}. Writes
  * use O_DIRECT where supported, because filling new page cache pages costs more CPU than all other
- * work on a shard. Reads use the page cache. One read channel stays open for each segment that has
- * been read, which is 4 per GiB with 256 MiB segments.
+ * work on a shard. The same holds for large reads. Up to two read channels stay open for each
+ * segment that has been read, which is 8 per GiB with 256 MiB segments.
  */
 public final class DiskSegmentFiles implements SegmentFiles {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSegmentFiles.class);
@@ -54,6 +55,7 @@ public final class DiskSegmentFiles implements SegmentFiles {
     private final FileStore fileStore;
     private final boolean direct;
     private final ConcurrentHashMap<Long, FileChannel> readers = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Long, FileChannel> directReaders = new ConcurrentHashMap<>();
 
     public DiskSegmentFiles(Path directory) throws IOException {
         this(directory, true);
@@ -62,7 +64,7 @@ public final class DiskSegmentFiles implements SegmentFiles {
     /**
      * Opens the segment directory, creating it if needed.
      *
-     * @param direct whether to use O_DIRECT for writes where supported
+     * @param direct whether to use O_DIRECT where supported
      */
     public DiskSegmentFiles(Path directory, boolean direct) throws IOException {
         DurableFiles.createDirectories(directory);
@@ -188,28 +190,42 @@ public final class DiskSegmentFiles implements SegmentFiles {
         if (Files.deleteIfExists(path(segment))) {
             syncDirectory();
         }
-        FileChannel reader = readers.remove(segment);
-        if (reader != null) {
-            // Concurrent readers fail and then look up the shard again.
-            reader.close();
+        // Concurrent readers fail and then look up the shard again.
+        synchronized (readers) {
+            for (var channels : List.of(readers, directReaders)) {
+                FileChannel reader = channels.remove(segment);
+                if (reader != null) {
+                    reader.close();
+                }
+            }
         }
     }
 
     @Override
     public void read(LogPoint at, long skipBytes, ByteBuffer into) throws IOException {
-        FileChannel channel = reader(at.segment());
-        long position = at.offset() + skipBytes;
+        read(at.segment(), at.offset() + skipBytes, into, false);
+    }
+
+    @Override
+    public void readUncached(LogPoint at, long skipBytes, ByteBuffer pages) throws IOException {
+        read(at.segment(), at.offset() + skipBytes, pages, direct);
+    }
+
+    private void read(long segment, long from, ByteBuffer into, boolean uncached)
+            throws IOException {
+        FileChannel channel = reader(segment, uncached);
+        long position = from;
         try {
             while (into.hasRemaining()) {
                 int count = channel.read(into, position);
-                if (count < 0) {
-                    throw new EOFException("segment " + at.segment() + " ends at " + position);
+                if (count < 0 || (uncached && count % RecordCodec.ALIGNMENT_BYTES != 0)) {
+                    throw new EOFException("segment " + segment + " ends near " + position);
                 }
                 position += count;
             }
         } catch (ClosedChannelException e) {
             // Interrupting a reader closes the channel. The next read reopens it.
-            readers.remove(at.segment(), channel);
+            (uncached ? directReaders : readers).remove(segment, channel);
             throw e;
         }
     }
@@ -225,18 +241,23 @@ public final class DiskSegmentFiles implements SegmentFiles {
         }
     }
 
-    private FileChannel reader(long segment) throws IOException {
-        FileChannel open = readers.get(segment);
+    private FileChannel reader(long segment, boolean uncached) throws IOException {
+        ConcurrentHashMap<Long, FileChannel> channels = uncached ? directReaders : readers;
+        FileChannel open = channels.get(segment);
         if (open != null) {
             return open;
         }
         synchronized (readers) {
-            FileChannel earlier = readers.get(segment);
+            FileChannel earlier = channels.get(segment);
             if (earlier != null) {
                 return earlier;
             }
-            FileChannel fresh = FileChannel.open(path(segment), StandardOpenOption.READ);
-            readers.put(segment, fresh);
+            FileChannel fresh =
+                    uncached
+                            ? FileChannel.open(
+                                    path(segment), StandardOpenOption.READ, DIRECT.orElseThrow())
+                            : FileChannel.open(path(segment), StandardOpenOption.READ);
+            channels.put(segment, fresh);
             return fresh;
         }
     }
@@ -248,6 +269,9 @@ public final class DiskSegmentFiles implements SegmentFiles {
     @Override
     public void close() throws IOException {
         for (FileChannel channel : readers.values()) {
+            channel.close();
+        }
+        for (FileChannel channel : directReaders.values()) {
             channel.close();
         }
     }

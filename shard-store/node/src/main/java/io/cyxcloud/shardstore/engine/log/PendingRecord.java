@@ -20,40 +20,49 @@ public final class PendingRecord {
         MOVE
     }
 
-    private static final int[] NO_BLOCKS = {};
-
     private final Purpose purpose;
     private final RecordHeader header;
     private final ByteBuf payload;
     private final Runnable releaseQueueSlot;
     private final CompletableFuture<Void> done;
-    private int[] crcs = NO_BLOCKS;
-    private @Nullable LogPoint replaces;
+    private final int[] crcs;
+    private @Nullable Reservation reservation;
+    private @Nullable LogPoint source;
     private boolean finished;
 
+    /**
+     * Creates a record.
+     *
+     * @param payload empty for a tombstone and for a streamed record
+     * @param crcs CRC32C of each payload block
+     */
     public PendingRecord(
             Purpose purpose,
             RecordHeader header,
             ByteBuf payload,
+            int[] crcs,
             Runnable releaseQueueSlot,
             CompletableFuture<Void> done) {
         this.purpose = purpose;
         this.header = header;
         this.payload = payload;
+        this.crcs = crcs;
         this.releaseQueueSlot = releaseQueueSlot;
         this.done = done;
     }
 
-    /**
-     * Stores the results of verifying the payload.
-     *
-     * @param blockCrcs CRC32C of each payload block
-     * @param replaced position of the record being replaced (the corrupt copy for a put, the source
-     *     for a move), or null
-     */
-    public void setVerified(int[] blockCrcs, @Nullable LogPoint replaced) {
-        this.crcs = blockCrcs;
-        this.replaces = replaced;
+    /** Sets the position of the record that a move copies. */
+    public void setSource(LogPoint position) {
+        this.source = position;
+    }
+
+    /** Sets the region that already holds the payload of a streamed record. */
+    public void setReservation(Reservation region) {
+        this.reservation = region;
+    }
+
+    public @Nullable Reservation reservation() {
+        return reservation;
     }
 
     public Purpose purpose() {
@@ -78,8 +87,8 @@ public final class PendingRecord {
     }
 
     @Nullable
-    public LogPoint replaces() {
-        return replaces;
+    public LogPoint source() {
+        return source;
     }
 
     public long recordBytes() {

@@ -35,7 +35,7 @@ import java.util.zip.CRC32C;
  * |                                                               | 56
  * |                BLAKE3 of the payload, 32 bytes                |
  * :                                                               :
- * |                     reserved, zero                            | 88
+ * |             flags: 1 streamed, all other bits zero            | 88
  * |        header CRC32C: bytes 0 to 91 and the block CRCs        | 92
  * +---------------------------------------------------------------+
  * |        CRC32C of each 64 KiB block of the payload, n x 4      | 96
@@ -47,6 +47,10 @@ import java.util.zip.CRC32C;
  *
  * <p>kind: 1 shard, 2 tombstone. k and m are 0 if the writer did not set them. A record stores its
  * own position, so a header found while skipping damaged bytes is accepted only at that position.
+ * The payload of a streamed record starts at offset 4096.
+ *
+ * <p>kind 3 is padding: one page with only the position, length and header CRC set. The length is
+ * that of the unused region that starts with this page.
  */
 public final class RecordCodec {
     static final int HEADER_BYTES = 96;
@@ -59,6 +63,9 @@ public final class RecordCodec {
 
     private static final int MAGIC = 0x43595853;
     private static final byte VERSION = 1;
+    private static final byte PADDING = 3;
+    private static final int STREAMED = 1;
+    private static final int FLAGS_OFFSET = 88;
     private static final int CRC_OFFSET = HEADER_BYTES - Integer.BYTES;
 
     static {
@@ -72,16 +79,26 @@ public final class RecordCodec {
     private RecordCodec() {}
 
     /** Returns the padded size of a record with a payload of {@code sizeBytes}. */
-    public static long recordBytes(int sizeBytes) {
-        long content =
-                HEADER_BYTES
-                        + (long) ShardLimits.blockCount(sizeBytes) * Integer.BYTES
-                        + (long) sizeBytes;
-        return Math.ceilDiv(content, (long) ALIGNMENT_BYTES) * ALIGNMENT_BYTES;
+    public static long recordBytes(int sizeBytes, boolean streamed) {
+        return roundUpToPage(payloadOffset(sizeBytes, streamed) + sizeBytes);
+    }
+
+    static int payloadOffset(int sizeBytes, boolean streamed) {
+        return streamed ? ALIGNMENT_BYTES : headerBytes(sizeBytes);
+    }
+
+    /** Returns the size of the header with its block checksums. */
+    static int headerBytes(int sizeBytes) {
+        return HEADER_BYTES + ShardLimits.blockCount(sizeBytes) * Integer.BYTES;
+    }
+
+    /** Rounds a size up to a multiple of {@link #ALIGNMENT_BYTES}. */
+    public static int roundUpToPage(int bytes) {
+        return (bytes + ALIGNMENT_BYTES - 1) & -ALIGNMENT_BYTES;
     }
 
     /**
-     * Writes the header and block checksums ({@link RecordHeader#payloadOffset} bytes).
+     * Writes the header and block checksums ({@link #headerBytes} bytes).
      *
      * @param at the record's position in the log
      * @param crcs CRC32C of each payload block
@@ -106,7 +123,7 @@ public final class RecordCodec {
                 .putLong(at.segment())
                 .putLong(header.atMs())
                 .put(header.blake3().toBuffer())
-                .putInt(0)
+                .putInt(header.streamed() ? STREAMED : 0)
                 .putInt(0);
         for (int crc : crcs) {
             out.putInt(crc);
@@ -135,9 +152,7 @@ public final class RecordCodec {
                         && sizeBytes <= ShardLimits.SHARD_SIZE_BYTES_MAX
                         && shardIndex < RedundancyScheme.SHARDS_MAX
                         && chunkIndex >= 0;
-        boolean positionMatches =
-                in.getInt(36) == at.offset() / ALIGNMENT_BYTES && in.getLong(40) == at.segment();
-        if (kind.isEmpty() || !inBounds || !positionMatches) {
+        if (kind.isEmpty() || !inBounds || !isAt(in, at)) {
             return Optional.empty();
         }
         int blockCount = ShardLimits.blockCount(sizeBytes);
@@ -148,7 +163,42 @@ public final class RecordCodec {
         StreamId stream = new StreamId(new UUID(in.getLong(16), in.getLong(24)));
         ShardId shard = new ShardId(new ChunkId(stream, chunkIndex), shardIndex);
         Bytes blake3 = Bytes.copyOf(in.slice(56, ShardLimits.HASH_SIZE_BYTES));
-        return Optional.of(new RecordHeader(kind.get(), shard, sizeBytes, blake3, in.getLong(48)));
+        boolean streamed = (in.getInt(FLAGS_OFFSET) & STREAMED) != 0;
+        return Optional.of(
+                new RecordHeader(kind.get(), shard, sizeBytes, blake3, in.getLong(48), streamed));
+    }
+
+    /** Writes a header that marks {@code lengthBytes} from {@code at}, whole pages, as unused. */
+    static void encodePadding(LogPoint at, int lengthBytes, ByteBuffer out) {
+        int start = out.position();
+        out.put(new byte[HEADER_BYTES])
+                .putInt(start, MAGIC)
+                .put(start + 4, VERSION)
+                .put(start + 5, PADDING)
+                .putInt(start + 32, lengthBytes)
+                .putInt(start + 36, Math.toIntExact(at.offset() / ALIGNMENT_BYTES))
+                .putLong(start + 40, at.segment());
+        out.putInt(start + CRC_OFFSET, headerCrc(out, start, 0));
+    }
+
+    /** Returns the length of the padding at the buffer's position, or 0 if there is none. */
+    static int decodePadding(ByteBuffer source, LogPoint at) {
+        ByteBuffer in = source.slice();
+        boolean valid =
+                in.remaining() >= HEADER_BYTES
+                        && in.getInt(0) == MAGIC
+                        && in.get(4) == VERSION
+                        && in.get(5) == PADDING
+                        && isAt(in, at)
+                        && in.getInt(32) > 0
+                        && in.getInt(32) % ALIGNMENT_BYTES == 0
+                        && in.getInt(CRC_OFFSET) == headerCrc(in, 0, 0);
+        return valid ? in.getInt(32) : 0;
+    }
+
+    private static boolean isAt(ByteBuffer header, LogPoint at) {
+        return header.getInt(36) == at.offset() / ALIGNMENT_BYTES
+                && header.getLong(40) == at.segment();
     }
 
     /** Returns the checksums of {@code count} blocks of the record at the buffer's position. */

@@ -10,8 +10,11 @@ import io.cyxcloud.shardstore.protocol.ShardLimits;
  * @param sizeBytes payload size; 0 for a tombstone
  * @param blake3 32-byte hash of the payload; zeros for a tombstone
  * @param atMs time at which the node accepted the record, in Unix ms
+ * @param streamed whether the payload starts on the second page, because it was written before the
+ *     header
  */
-public record RecordHeader(RecordKind kind, ShardId shard, int sizeBytes, Bytes blake3, long atMs) {
+public record RecordHeader(
+        RecordKind kind, ShardId shard, int sizeBytes, Bytes blake3, long atMs, boolean streamed) {
     private static final Bytes NO_HASH = Bytes.copyOf(new byte[ShardLimits.HASH_SIZE_BYTES]);
 
     public RecordHeader {
@@ -26,17 +29,22 @@ public record RecordHeader(RecordKind kind, ShardId shard, int sizeBytes, Bytes 
         }
     }
 
+    /** Creates the header of a record that is written in one piece. */
+    public RecordHeader(RecordKind kind, ShardId shard, int sizeBytes, Bytes blake3, long atMs) {
+        this(kind, shard, sizeBytes, blake3, atMs, false);
+    }
+
     public static RecordHeader tombstone(ShardId shard, long atMs) {
         return new RecordHeader(RecordKind.TOMBSTONE, shard, 0, NO_HASH, atMs);
     }
 
     /** Returns the payload's offset in the record, after the header and block checksums. */
     public int payloadOffset() {
-        return RecordCodec.HEADER_BYTES + ShardLimits.blockCount(sizeBytes) * Integer.BYTES;
+        return RecordCodec.payloadOffset(sizeBytes, streamed);
     }
 
     /** Returns the padded size of the entire record. */
     public long recordBytes() {
-        return RecordCodec.recordBytes(sizeBytes);
+        return RecordCodec.recordBytes(sizeBytes, streamed);
     }
 }

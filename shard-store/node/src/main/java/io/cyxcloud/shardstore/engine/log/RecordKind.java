@@ -15,7 +15,7 @@ public enum RecordKind {
         this.code = (byte) code;
     }
 
-    /** Returns the on-disk type code. Codes are never reused. */
+    /** Returns the on-disk type code. Codes are never reused, and 3 stands for padding. */
     byte code() {
         return code;
     }

@@ -42,6 +42,16 @@ public interface SegmentFiles extends AutoCloseable {
     /** Fills {@code into}. Throws EOFException if the segment ends first. */
     void read(LogPoint at, long skipBytes, ByteBuffer into) throws IOException;
 
+    /**
+     * Like {@link #read}, but bypasses the page cache where possible.
+     *
+     * @param skipBytes a multiple of {@link RecordCodec#ALIGNMENT_BYTES}
+     * @param pages whole pages at an aligned address
+     */
+    default void readUncached(LogPoint at, long skipBytes, ByteBuffer pages) throws IOException {
+        read(at, skipBytes, pages);
+    }
+
     /** Reads the segment's first page from the device. Throws IOException if that fails. */
     void probe(long segment) throws IOException;
 

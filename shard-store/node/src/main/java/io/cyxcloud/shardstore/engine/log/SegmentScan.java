@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the records of one segment in order. Skips damaged bytes page by page until it finds a
- * header that is valid for its position, so one bad header does not hide later records. Not
- * thread-safe.
+ * Reads the records of one segment in order, without padding. Skips damaged bytes page by page
+ * until it finds a header that is valid for its position, so one bad header does not hide later
+ * records. Not thread-safe.
  */
 public final class SegmentScan {
     /** Receives each record. */
@@ -39,6 +39,7 @@ public final class SegmentScan {
     private boolean smallRecords = true;
     private int unreadable;
     private boolean stopped;
+    private boolean damaged;
 
     public SegmentScan(SegmentFiles files) {
         this.files = files;
@@ -66,13 +67,16 @@ public final class SegmentScan {
         window.limit(0);
         unreadable = 0;
         stopped = false;
+        damaged = false;
         List<LocatedRecord> maybeTorn = new ArrayList<>();
         while (at.offset() + RecordCodec.HEADER_BYTES <= sizeBytes
                 && unreadable < UNREADABLE_MAX
                 && !stopped) {
             Optional<RecordHeader> header = headerAt(at, sizeBytes);
             if (header.isEmpty()) {
-                at = at.plus(RecordCodec.ALIGNMENT_BYTES);
+                int paddingBytes = paddingAt(at);
+                damaged |= paddingBytes == 0;
+                at = at.plus(Math.max(paddingBytes, RecordCodec.ALIGNMENT_BYTES));
                 continue;
             }
             LocatedRecord found = new LocatedRecord(header.get(), at);
@@ -80,9 +84,10 @@ public final class SegmentScan {
             smallRecords = found.header.recordBytes() < WINDOW_BYTES / 2;
             if (at.offset() > verifyFrom && !isPayloadIntact(found)) {
                 maybeTorn.add(found);
+                damaged = true;
                 continue;
             }
-            if (!found.at.equals(end)) {
+            if (damaged) {
                 LOG.warn("segment {}: damaged between {} and {}", from.segment(), end, found.at);
             }
             for (LocatedRecord earlier : maybeTorn) {
@@ -91,11 +96,26 @@ public final class SegmentScan {
             maybeTorn.clear();
             visitor.accept(found.header, found.at);
             end = at;
+            damaged = false;
         }
         if (unreadable > 0) {
             LOG.warn("segment {}: unreadable pages up to {}", from.segment(), at);
         }
         return end;
+    }
+
+    /** Returns whether bytes other than padding were skipped since the previous record. */
+    public boolean followsDamage() {
+        return damaged;
+    }
+
+    /** Returns the header at a position in a segment of {@code sizeBytes}, if it is valid. */
+    public Optional<RecordHeader> read(LogPoint at, long sizeBytes) throws IOException {
+        window.limit(0);
+        smallRecords = false;
+        return at.offset() + RecordCodec.HEADER_BYTES <= sizeBytes
+                ? headerAt(at, sizeBytes)
+                : Optional.empty();
     }
 
     /** Stops the scan after the current record. Called by a visitor. */
@@ -118,6 +138,15 @@ public final class SegmentScan {
         ByteBuffer page = window.slice((int) (at.offset() - windowFrom), pageBytes);
         return RecordCodec.decode(page, at)
                 .filter(h -> at.offset() + h.payloadOffset() + h.sizeBytes() <= sizeBytes);
+    }
+
+    /** Returns the length of the padding at a position that {@link #headerAt} has just read. */
+    private int paddingAt(LogPoint at) {
+        return covers(at.offset(), RecordCodec.HEADER_BYTES)
+                ? RecordCodec.decodePadding(
+                        window.slice((int) (at.offset() - windowFrom), RecordCodec.HEADER_BYTES),
+                        at)
+                : 0;
     }
 
     private boolean covers(long offset, int bytes) {
@@ -175,6 +204,6 @@ public final class SegmentScan {
     }
 
     private static int headerBytes(LocatedRecord found) {
-        return found.header.payloadOffset();
+        return RecordCodec.headerBytes(found.header.sizeBytes());
     }
 }

@@ -1,23 +1,39 @@
 package io.cyxcloud.shardstore.engine.log;
 
+import io.cyxcloud.shardstore.protocol.ShardException;
+import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends batches of records to the newest segment, with one sync per batch. Owned by the {@link
- * io.cyxcloud.shardstore.engine.write.CommitLog}.
+ * Writes records to segments. Owned by the {@link io.cyxcloud.shardstore.engine.write.CommitLog}.
  *
- * <p>Records are copied into one reusable page-aligned buffer. The copy costs 0.1 CPU seconds per
- * GiB and enables O_DIRECT, which saves several times as much. Space is preallocated so that syncs
- * need no block allocation. The file size still equals the end of the log, so a torn tail can
- * simply be truncated after a crash.
+ * <pre>
+ *   whole records:    append a batch -> sync
+ *   streamed record:  reserve a region, marked as padding -> write pieces -> sync
+ *                     -> replace the mark with the header -> sync
+ * </pre>
+ *
+ * <p>A streamed record is therefore never torn, wherever it lies in the log, and an unfinished one
+ * is padding. Space is preallocated so that syncs need no block allocation. The file still ends
+ * where the written bytes end, so a torn tail can simply be truncated after a crash.
  */
 public final class SegmentWriter implements AutoCloseable {
+    /** Receives the size of a segment, including its reservations. */
+    @FunctionalInterface
+    public interface SizeListener {
+        void onSize(long segment, long sizeBytes);
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(SegmentWriter.class);
+    private static final int PAGE = RecordCodec.ALIGNMENT_BYTES;
 
     /**
      * Maximum size of one write call. Kept small because each node in a shared process has such a
@@ -26,164 +42,334 @@ public final class SegmentWriter implements AutoCloseable {
     private static final int BUFFER_BYTES_MAX = 1 << 20;
 
     /** Preallocation step. Kept small because fourteen development nodes may share one disk. */
-    private static final long RESERVE_BYTES = 16 << 20;
+    private static final long PREALLOCATE_BYTES = 16 << 20;
 
     /** With less free space, preallocation by nodes that share a disk could fill it. */
-    private static final long RESERVE_FREE_BYTES_MIN = 128 * RESERVE_BYTES;
+    private static final long PREALLOCATE_FREE_BYTES_MIN = 128 * PREALLOCATE_BYTES;
+
+    /** A shorter unused region is not worth a hole, which splits the file's extents. */
+    private static final int HOLE_BYTES_MIN = 64 << 10;
 
     private final SegmentFiles files;
     private final long segmentSizeBytesMax;
-    private final ByteBuffer buffer;
-    private SegmentFile file;
-    private LogPoint end;
-    private long reservedTo;
+    private final SizeListener sizes;
+    private final PageBuffer buffer;
+    // In log order. The last one is the newest segment.
+    private final List<WritableSegment> segments = new ArrayList<>();
 
     /** Resumes writing at {@code end} and truncates anything beyond it in that segment. */
-    public SegmentWriter(SegmentFiles files, LogPoint end, long segmentSizeBytesMax)
+    public SegmentWriter(
+            SegmentFiles files, LogPoint end, long segmentSizeBytesMax, SizeListener sizes)
             throws IOException {
         this.files = files;
         this.segmentSizeBytesMax = segmentSizeBytesMax;
-        this.end = end;
-        int page = RecordCodec.ALIGNMENT_BYTES;
-        this.buffer =
-                AlignedBuffer.allocate(
-                        (int) Math.min(BUFFER_BYTES_MAX, segmentSizeBytesMax / page * page));
+        this.sizes = sizes;
         Long size = files.sizes().get(end.segment());
-        this.file = size == null ? files.create(end.segment()) : files.open(end.segment());
+        SegmentFile file = size == null ? files.create(end.segment()) : files.open(end.segment());
         if (size != null && size > end.offset()) {
             file.truncate(end.offset());
         }
-        this.reservedTo = end.offset();
+        this.buffer =
+                new PageBuffer((int) Math.min(BUFFER_BYTES_MAX, segmentSizeBytesMax & -PAGE), file);
+        segments.add(new WritableSegment(end, file));
+        sizes.onSize(end.segment(), end.offset());
     }
 
-    /** Returns the position of the next record. */
+    /** Returns the position of the next record or reservation. */
     public LogPoint end() {
-        return end;
+        return new LogPoint(newest().number, newest().allocatedTo);
     }
 
-    /** Returns whether {@code bytes} more fit in the current segment. */
-    public boolean fits(long bytes) {
-        return end.offset() + bytes <= segmentSizeBytesMax;
+    /** Returns the end of the last durable record in a writable segment. */
+    public LogPoint durableEnd(long segment) {
+        return new LogPoint(segment, writable(segment).durableTo);
     }
 
-    /** Starts the next segment. The current one is already durable. */
-    public void roll() throws IOException {
-        file.truncate(end.offset());
-        begin(end.segment() + 1);
+    /** Returns the end of the last durable record in the newest segment. */
+    public LogPoint durableEnd() {
+        return new LogPoint(newest().number, newest().durableTo);
     }
 
-    /**
-     * Abandons an unwritable segment and continues in the next one. If the truncate fails, failed
-     * records may remain past the segment's end. They reappear only if the index is rebuilt from
-     * all segments, as shards that were never acknowledged.
-     */
-    public void abandon() throws IOException {
-        try {
-            file.truncate(end.offset());
-        } catch (IOException e) {
-            LOG.warn("failed to truncate segment {} at {}", end.segment(), end, e);
-        }
-        begin(end.segment() + 1);
-    }
-
-    private void begin(long segment) throws IOException {
-        SegmentFile next = files.create(segment);
-        closeQuietly();
-        file = next;
-        end = new LogPoint(segment, 0);
-        reservedTo = 0;
-    }
-
-    private void closeQuietly() {
-        try {
-            file.close();
-        } catch (IOException e) {
-            LOG.warn("failed to close segment {}", end.segment(), e);
-        }
-    }
-
-    /**
-     * Appends the records in order and blocks until they are durable.
-     *
-     * @return the position of each record
-     * @throws IOException if the append failed; no record may be assumed durable and {@link #end}
-     *     is unchanged
-     */
-    public List<LogPoint> append(List<PendingRecord> records) throws IOException {
-        long bytes = records.stream().mapToLong(PendingRecord::recordBytes).sum();
-        reserve(end.offset() + bytes);
-        List<LogPoint> positions = new ArrayList<>(records.size());
-        LogPoint at = end;
-        long flushed = end.offset();
-        buffer.clear();
-        for (PendingRecord record : records) {
-            RecordCodec.encode(record.header(), at, record.crcs(), buffer);
-            int index = record.payload().readerIndex();
-            int remaining = record.payload().readableBytes();
-            while (remaining > 0) {
-                flushed = flushWhenFull(flushed);
-                int step = Math.min(remaining, buffer.remaining());
-                ByteBuffer part = buffer.slice(buffer.position(), step);
-                record.payload().getBytes(index, part);
-                buffer.position(buffer.position() + step);
-                index += step;
-                remaining -= step;
+    /** Returns the positions of the uncommitted reservations before {@code end}, in log order. */
+    public List<LogPoint> reservationsBefore(LogPoint end) {
+        List<LogPoint> positions = new ArrayList<>();
+        for (WritableSegment segment : segments) {
+            for (Reservation reservation : segment.reservations) {
+                if (!reservation.committed && reservation.position().compareTo(end) < 0) {
+                    positions.add(reservation.position());
+                }
             }
-            pad();
-            flushed = flushWhenFull(flushed);
-            positions.add(at);
-            at = at.plus(record.recordBytes());
         }
-        flush(flushed);
-        file.sync();
-        end = at;
         return positions;
     }
 
-    /** Pads with zeros to the next page boundary. */
-    private void pad() {
-        int page = RecordCodec.ALIGNMENT_BYTES;
-        int target = Math.ceilDiv(buffer.position(), page) * page;
-        while (buffer.position() + Long.BYTES <= target) {
-            buffer.putLong(0);
-        }
-        while (buffer.position() < target) {
-            buffer.put((byte) 0);
-        }
+    /** Returns the position before which no further record can appear. It never decreases. */
+    public LogPoint settledEnd() {
+        LogPoint end = durableEnd();
+        List<Reservation> oldest = segments.getFirst().reservations;
+        return !oldest.isEmpty() && oldest.getFirst().position().compareTo(end) < 0
+                ? oldest.getFirst().position()
+                : end;
     }
 
-    private long flushWhenFull(long offset) throws IOException {
-        return buffer.hasRemaining() ? offset : flush(offset);
-    }
-
-    private long flush(long offset) throws IOException {
-        buffer.flip();
-        int bytes = buffer.remaining();
-        file.write(buffer, offset);
-        buffer.clear();
-        return offset + bytes;
-    }
-
-    private void reserve(long upTo) throws IOException {
-        while (reservedTo < upTo) {
-            long bytes = Math.min(RESERVE_BYTES, segmentSizeBytesMax - reservedTo);
-            if (files.freeBytes() >= RESERVE_FREE_BYTES_MIN) {
-                file.reserve(reservedTo, bytes);
+    /** Returns the bytes that reservations may still write. */
+    public long unwrittenBytes() {
+        long bytes = 0;
+        for (WritableSegment segment : segments) {
+            for (Reservation reservation : segment.reservations) {
+                bytes += reservation.regionBytes() - reservation.writtenBytes;
             }
-            reservedTo += bytes;
+        }
+        return bytes;
+    }
+
+    /** Returns the numbers of the newest segment and of those that have reservations. */
+    public NavigableSet<Long> writableSegments() {
+        NavigableSet<Long> numbers = new TreeSet<>();
+        for (WritableSegment segment : segments) {
+            numbers.add(segment.number);
+        }
+        return numbers;
+    }
+
+    /** Returns whether the newest segment has reservations. */
+    public boolean hasReservations() {
+        return !newest().reservations.isEmpty();
+    }
+
+    /** Returns whether {@code bytes} more fit in the newest segment. */
+    public boolean fits(long bytes) {
+        return newest().allocatedTo + bytes <= segmentSizeBytesMax;
+    }
+
+    /** Starts the next segment. The previous one stays writable until its reservations end. */
+    public void roll() throws IOException {
+        if (!hasReservations()) {
+            newest().trim();
+        }
+        begin();
+    }
+
+    private void begin() throws IOException {
+        WritableSegment previous = newest();
+        LogPoint start = new LogPoint(previous.number + 1, 0);
+        segments.add(new WritableSegment(start, files.create(start.segment())));
+        sizes.onSize(start.segment(), 0);
+        if (previous.reservations.isEmpty()) {
+            retire(previous);
         }
     }
 
-    /** Truncates the remains of a failed append so that the next one can be attempted. */
-    public void rewind(LogPoint to) throws IOException {
-        end = to;
-        file.truncate(end.offset());
-        reservedTo = end.offset();
+    private void retire(WritableSegment segment) {
+        sizes.onSize(segment.number, segment.durableTo);
+        segments.remove(segment);
+        segment.closeQuietly();
+    }
+
+    /**
+     * Appends whole records in order at {@link #end} and blocks until they are durable.
+     *
+     * @param bytes the sum of their sizes
+     * @throws IOException if the append failed; the caller must then rewind or abandon the segment
+     */
+    public void append(List<PendingRecord> records, long bytes) throws IOException {
+        WritableSegment segment = newest();
+        LogPoint at = end();
+        preallocate(at.offset() + bytes);
+        buffer.seek(segment.file, at.offset());
+        for (PendingRecord record : records) {
+            buffer.putHeader(record.header(), at, record.crcs());
+            buffer.put(record.payload());
+            buffer.endPage();
+            at = at.plus(record.recordBytes());
+        }
+        buffer.flush();
+        segment.file.sync();
+        segment.durableTo = at.offset();
+        segment.allocatedTo = at.offset();
+        sizes.onSize(segment.number, at.offset());
+    }
+
+    /**
+     * Places a reservation at {@link #end}. It must fit, and its first piece must follow at once.
+     */
+    public void reserve(Reservation reservation) throws IOException {
+        WritableSegment segment = newest();
+        preallocate(segment.allocatedTo + reservation.regionBytes());
+        reservation.place(end());
+        segment.reservations.add(reservation);
+        segment.allocatedTo = reservation.endOffset();
+        sizes.onSize(segment.number, segment.allocatedTo);
+    }
+
+    /**
+     * Writes the next piece of a payload, without a sync. Fails like {@link #append}.
+     *
+     * @param piece whole pages, unless it is the last piece
+     */
+    public void write(Reservation reservation, ByteBuf piece) throws IOException {
+        LogPoint at = reservation.position();
+        int from = reservation.writtenBytes;
+        int to = Math.max(from, PAGE) + RecordCodec.roundUpToPage(piece.readableBytes());
+        if (to > reservation.regionBytes()) {
+            throw new IllegalStateException("a piece exceeds the reservation at " + at);
+        }
+        buffer.seek(writable(at.segment()).file, at.offset() + from);
+        if (from == 0) {
+            buffer.putPadding(at, reservation.regionBytes());
+        }
+        buffer.put(piece);
+        buffer.flush();
+        reservation.writtenBytes = to;
+    }
+
+    /**
+     * Turns a reservation into a durable record. The caller must {@link #release} it afterwards.
+     * Fails like {@link #append}.
+     */
+    public void commit(Reservation reservation, PendingRecord record) throws IOException {
+        LogPoint at = reservation.position();
+        if (reservation.writtenBytes != record.recordBytes()) {
+            throw new IllegalStateException("the payload at " + at + " does not match its header");
+        }
+        WritableSegment segment = writable(at.segment());
+        LogPoint end = at.plus(record.recordBytes());
+        boolean last = reservation.endOffset() == segment.allocatedTo;
+        if (!last && end.offset() < reservation.endOffset()) {
+            writePadding(segment, end, (int) (reservation.endOffset() - end.offset()));
+        }
+        segment.file.sync();
+        buffer.seek(segment.file, at.offset());
+        buffer.putHeader(record.header(), at, record.crcs());
+        buffer.flush();
+        segment.file.sync();
+        reservation.committed = true;
+        segment.durableTo = Math.max(segment.durableTo, end.offset());
+    }
+
+    /** Tries to erase the header of a commit that failed, so that no recovery finds it. */
+    public void revoke(Reservation reservation) {
+        LogPoint at = reservation.position();
+        WritableSegment segment = writable(at.segment());
+        try {
+            writePadding(segment, at, reservation.regionBytes());
+            segment.file.sync();
+        } catch (IOException e) {
+            LOG.warn("failed to erase the unacknowledged record at {}", at, e);
+        }
+    }
+
+    private void writePadding(WritableSegment segment, LogPoint at, int lengthBytes)
+            throws IOException {
+        buffer.seek(segment.file, at.offset());
+        buffer.putPadding(at, lengthBytes);
+        buffer.flush();
+    }
+
+    /**
+     * Ends a reservation, committed or not, and frees the space that no record uses. Does nothing
+     * if it has already ended. Fails like {@link #append}.
+     */
+    public void release(Reservation reservation) throws IOException {
+        LogPoint at = reservation.position();
+        WritableSegment segment = find(at.segment());
+        if (segment == null || !segment.reservations.remove(reservation)) {
+            return;
+        }
+        if (segment != newest() && segment.reservations.isEmpty()) {
+            segment.trimQuietly();
+            retire(segment);
+        }
+        if (reservation.endOffset() < segment.allocatedTo) {
+            // The page after the used bytes holds the padding header.
+            int keptBytes = (reservation.committed ? reservation.writtenBytes : 0) + PAGE;
+            punchHole(at.plus(keptBytes), reservation.regionBytes() - keptBytes);
+        } else if (segments.contains(segment)) {
+            if (reservation.committed) {
+                segment.allocatedTo = segment.durableTo;
+            } else {
+                segment.trim();
+            }
+            sizes.onSize(segment.number, segment.allocatedTo);
+        }
+    }
+
+    private void punchHole(LogPoint from, int lengthBytes) {
+        try {
+            var _ = lengthBytes >= HOLE_BYTES_MIN && files.punchHole(from, lengthBytes);
+        } catch (IOException e) {
+            LOG.warn("failed to free the unused space at {}; compaction will free it", from, e);
+        }
+    }
+
+    /**
+     * Discards everything after {@code to} in its segment, and fails the segment's reservations, so
+     * that writing can be attempted again.
+     */
+    public void rewind(LogPoint to, ShardException cause) throws IOException {
+        WritableSegment segment = writable(to.segment());
+        segment.durableTo = to.offset();
+        if (segment != newest()) {
+            abandon(segment.number, cause);
+            return;
+        }
+        segment.failReservations(cause);
+        sizes.onSize(segment.number, to.offset());
+        segment.trim();
+    }
+
+    /** Stops writing to a segment and fails its reservations. Starts a new one if necessary. */
+    public void abandon(long number, ShardException cause) throws IOException {
+        WritableSegment segment = writable(number);
+        segment.failReservations(cause);
+        segment.trimQuietly();
+        if (segment == newest()) {
+            begin();
+        } else {
+            retire(segment);
+        }
+    }
+
+    private void preallocate(long upTo) throws IOException {
+        WritableSegment segment = newest();
+        while (segment.preallocatedTo < upTo) {
+            long bytes = Math.min(PREALLOCATE_BYTES, segmentSizeBytesMax - segment.preallocatedTo);
+            if (files.freeBytes() >= PREALLOCATE_FREE_BYTES_MIN) {
+                segment.file.reserve(segment.preallocatedTo, bytes);
+            }
+            segment.preallocatedTo += bytes;
+        }
+    }
+
+    private WritableSegment newest() {
+        return segments.getLast();
+    }
+
+    private WritableSegment writable(long number) {
+        WritableSegment segment = find(number);
+        if (segment == null) {
+            throw new IllegalStateException("segment " + number + " is not writable");
+        }
+        return segment;
+    }
+
+    private @Nullable WritableSegment find(long number) {
+        for (WritableSegment segment : segments) {
+            if (segment.number == number) {
+                return segment;
+            }
+        }
+        return null;
     }
 
     @Override
     public void close() throws IOException {
-        file.truncate(end.offset());
-        file.close();
+        ShardException closed =
+                new ShardException(ShardFailure.UNAVAILABLE, "node is shutting down");
+        for (WritableSegment segment : segments) {
+            segment.failReservations(closed);
+            segment.trim();
+            segment.file.close();
+        }
     }
 }

@@ -13,11 +13,13 @@ import io.cyxcloud.shardstore.engine.log.PendingRecord;
 import io.cyxcloud.shardstore.engine.log.RecordHeader;
 import io.cyxcloud.shardstore.engine.log.RecordKind;
 import io.cyxcloud.shardstore.engine.log.RecordReader;
+import io.cyxcloud.shardstore.engine.log.Reservation;
 import io.cyxcloud.shardstore.engine.log.SegmentFiles;
 import io.cyxcloud.shardstore.engine.log.SegmentScan;
 import io.cyxcloud.shardstore.engine.write.CommitLog;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.shardstore.protocol.ShardLimits;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -26,6 +28,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -99,8 +102,7 @@ public final class Compactor {
             return true;
         }
         double ratioMin = pressure.garbagePercentMin(garbagePercentMin) / 100.0;
-        long open = log.end().segment();
-        Optional<Long> victim = victim(open, ratioMin);
+        Optional<Long> victim = victim(log.writableSegments(), ratioMin);
         if (victim.isPresent()) {
             try {
                 return compact(victim.get(), throttle);
@@ -108,20 +110,19 @@ public final class Compactor {
                 usage.setCopiedBytes(victim.get(), 0);
             }
         }
-        SegmentUsage.Sizes used = usage.all().get(open);
-        if (used != null
-                && used.garbageBytes() >= SEAL_GARBAGE_BYTES_MIN
-                && garbageRatio(used) >= ratioMin) {
-            log.seal(open);
-        }
+        log.sealIf(used ->
+                used.garbageBytes() >= SEAL_GARBAGE_BYTES_MIN && garbageRatio(used) >= ratioMin);
         return false;
     }
 
-    private Optional<Long> victim(long open, double ratioMin) throws IOException {
+    private Optional<Long> victim(NavigableSet<Long> writable, double ratioMin) throws IOException {
         long freeBytes = deferred.isEmpty() ? 0 : files.freeBytes();
         Optional<Long> best = Optional.empty();
         double bestRatio = ratioMin;
-        for (var segment : usage.all().headMap(open).entrySet()) {
+        for (var segment : usage.all().headMap(writable.last()).entrySet()) {
+            if (writable.contains(segment.getKey())) {
+                continue;
+            }
             SegmentUsage.Sizes used = segment.getValue();
             Deferral before = deferred.get(segment.getKey());
             boolean eligible =
@@ -186,9 +187,19 @@ public final class Compactor {
     private long move(List<LocatedRecord> batch) {
         List<PendingRecord> records = new ArrayList<>();
         List<CompletableFuture<Void>> outcomes = new ArrayList<>();
+        long streamedBytes = 0;
         for (LocatedRecord found : batch) {
             CompletableFuture<Void> done = new CompletableFuture<>();
-            read(found, done).ifPresent(records::add);
+            if (found.header.streamed() || found.header.sizeBytes() > BATCH_BYTES) {
+                // Committed at once, so that a later failure cannot leave its reservation open.
+                Optional<PendingRecord> copy = stream(found, done);
+                if (copy.isPresent()) {
+                    log.commit(List.of(copy.get()));
+                    streamedBytes += found.header.recordBytes();
+                }
+            } else {
+                read(found, done).ifPresent(records::add);
+            }
             outcomes.add(done);
         }
         log.commit(records);
@@ -197,7 +208,9 @@ public final class Compactor {
                         .filter(CompletableFuture::isCompletedExceptionally)
                         .map(done -> ShardException.of(done.exceptionNow()).failure())
                         .anyMatch(ShardFailure.DISK_FULL::equals);
-        return full ? -1 : records.stream().mapToLong(PendingRecord::recordBytes).sum();
+        return full
+                ? -1
+                : streamedBytes + records.stream().mapToLong(PendingRecord::recordBytes).sum();
     }
 
     private void defer(long segment, long untilFreeBytes) {
@@ -285,21 +298,79 @@ public final class Compactor {
         }
     }
 
+    /**
+     * Copies a large shard piece by piece. Returns the record to commit, or empty if unreadable.
+     */
+    private Optional<PendingRecord> stream(LocatedRecord found, CompletableFuture<Void> done) {
+        RecordHeader header = found.header;
+        int sizeBytes = header.sizeBytes();
+        IndexEntry entry = IndexEntry.of(header, found.at);
+        Reservation reservation = new Reservation(PendingRecord.Purpose.MOVE, sizeBytes);
+        int[] crcs = new int[ShardLimits.blockCount(sizeBytes)];
+        try {
+            for (int from = 0;
+                    from < sizeBytes && reservation.failure() == null;
+                    from += RecordReader.STEP_BYTES) {
+                int lengthBytes = Math.min(RecordReader.STEP_BYTES, sizeBytes - from);
+                ShardSlice piece =
+                        RecordReader.read(files, header.shard(), entry, from, lengthBytes);
+                int[] pieceCrcs = piece.checksums().values();
+                System.arraycopy(pieceCrcs, 0, crcs, piece.firstBlock(), pieceCrcs.length);
+                var _ = log.write(reservation, piece.blocks()); // The commit reports a failure.
+                piece.blocks().release();
+            }
+        } catch (RuntimeException e) {
+            log.abort(reservation);
+            if (!(e instanceof ShardException)) {
+                throw e;
+            }
+            listener.onCorrupt(header.shard(), String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+        RecordHeader copy =
+                new RecordHeader(
+                        RecordKind.SHARD,
+                        header.shard(),
+                        sizeBytes,
+                        header.blake3(),
+                        header.atMs(),
+                        true);
+        PendingRecord record =
+                new PendingRecord(
+                        PendingRecord.Purpose.MOVE,
+                        copy,
+                        Unpooled.EMPTY_BUFFER,
+                        crcs,
+                        () -> {},
+                        done);
+        record.setSource(found.at);
+        record.setReservation(reservation);
+        return Optional.of(record);
+    }
+
     private Optional<PendingRecord> read(LocatedRecord found, CompletableFuture<Void> done) {
         RecordHeader header = found.header;
         PendingRecord.Purpose move = PendingRecord.Purpose.MOVE;
         if (header.kind() == RecordKind.TOMBSTONE) {
             PendingRecord record =
-                    new PendingRecord(move, header, Unpooled.EMPTY_BUFFER, () -> {}, done);
-            record.setVerified(new int[0], found.at);
+                    new PendingRecord(
+                            move, header, Unpooled.EMPTY_BUFFER, new int[0], () -> {}, done);
+            record.setSource(found.at);
             return Optional.of(record);
         }
         try {
             IndexEntry entry = IndexEntry.of(header, found.at);
             ShardSlice slice =
                     RecordReader.read(files, header.shard(), entry, 0, header.sizeBytes());
-            PendingRecord record = new PendingRecord(move, header, slice.blocks(), () -> {}, done);
-            record.setVerified(slice.checksums().values(), found.at);
+            PendingRecord record =
+                    new PendingRecord(
+                            move,
+                            header,
+                            slice.blocks(),
+                            slice.checksums().values(),
+                            () -> {},
+                            done);
+            record.setSource(found.at);
             return Optional.of(record);
         } catch (ShardException e) {
             listener.onCorrupt(header.shard(), String.valueOf(e.getMessage()));

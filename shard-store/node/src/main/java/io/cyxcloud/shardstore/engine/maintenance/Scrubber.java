@@ -19,9 +19,9 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Verifies the checksums of every live record once per period, in log order, so that corruption is
- * found while other shards can still repair it. The cursor is stored in the index and survives
- * restarts. Used by one thread; the statistics are thread-safe.
+ * Verifies the checksums and the hash of every live record once per period, in log order, so that
+ * corruption is found while other shards can still repair it. The cursor is stored in the index and
+ * survives restarts. Used by one thread; the statistics are thread-safe.
  */
 public final class Scrubber {
     private static final int PERMILLE = 1000;
@@ -153,7 +153,7 @@ public final class Scrubber {
 
     private void verify(ShardId shard, IndexEntry entry) {
         try {
-            RecordReader.read(files, shard, entry, 0, entry.sizeBytes()).blocks().release();
+            RecordReader.verify(files, shard, entry);
         } catch (ShardException e) {
             boolean same = index.find(shard).filter(entry::equals).isPresent();
             if (same && e.failure() == ShardFailure.CORRUPT) {

@@ -10,6 +10,7 @@ import io.cyxcloud.shardstore.engine.log.SegmentFiles;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
+import io.cyxcloud.shardstore.protocol.ShardStat;
 import java.io.IOException;
 import java.util.function.LongConsumer;
 
@@ -45,12 +46,38 @@ public final class ShardReader {
                 latencies.record(System.nanoTime() - startNanos);
                 return slice;
             } catch (ShardException e) {
-                IndexEntry now = find(id);
-                if (now.equals(entry)) {
-                    throw e;
-                }
-                entry = now; // Compaction moved the shard concurrently.
+                markIfSuspect(entry, e);
+                entry = findMoved(id, entry, e);
             }
+        }
+    }
+
+    /** Implements {@link io.cyxcloud.shardstore.engine.ShardEngine#verify}. */
+    public ShardStat verify(ShardId id) {
+        IndexEntry entry = find(id);
+        while (true) {
+            try {
+                RecordReader.verify(files, id, entry);
+                return new ShardStat(entry.sizeBytes(), entry.blake3());
+            } catch (ShardException e) {
+                markIfSuspect(entry, e);
+                entry = findMoved(id, entry, e);
+            }
+        }
+    }
+
+    /** Returns the new entry if compaction moved the shard concurrently, or else rethrows. */
+    private IndexEntry findMoved(ShardId id, IndexEntry entry, ShardException failure) {
+        IndexEntry now = find(id);
+        if (now.equals(entry)) {
+            throw failure;
+        }
+        return now;
+    }
+
+    private void markIfSuspect(IndexEntry entry, ShardException failure) {
+        if (failure.getCause() instanceof IOException cause && DiskErrors.isMediaError(cause)) {
+            onSuspectSegment.accept(entry.position().segment());
         }
     }
 
@@ -65,13 +92,6 @@ public final class ShardReader {
                     ShardFailure.REJECTED,
                     "invalid range " + offset + "+" + lengthBytes + " of " + id);
         }
-        try {
-            return RecordReader.read(files, id, entry, offset, lengthBytes);
-        } catch (ShardException e) {
-            if (e.getCause() instanceof IOException cause && DiskErrors.isMediaError(cause)) {
-                onSuspectSegment.accept(entry.position().segment());
-            }
-            throw e;
-        }
+        return RecordReader.read(files, id, entry, offset, lengthBytes);
     }
 }

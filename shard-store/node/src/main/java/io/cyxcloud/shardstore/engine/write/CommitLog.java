@@ -10,19 +10,20 @@ import io.cyxcloud.shardstore.engine.index.Recovery;
 import io.cyxcloud.shardstore.engine.index.SegmentUsage;
 import io.cyxcloud.shardstore.engine.index.ShardIndex;
 import io.cyxcloud.shardstore.engine.log.DiskErrors;
-import io.cyxcloud.shardstore.engine.log.IndexEntry;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
 import io.cyxcloud.shardstore.engine.log.PendingRecord;
+import io.cyxcloud.shardstore.engine.log.Reservation;
 import io.cyxcloud.shardstore.engine.log.SegmentFiles;
 import io.cyxcloud.shardstore.engine.log.SegmentWriter;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,21 +36,13 @@ import org.slf4j.LoggerFactory;
  * segment is therefore truncated to its last durable offset and abandoned, and writing continues in
  * a new segment. If that also fails, or the index fails, the engine is read-only until it is
  * reopened and recovered. A full file system is not fatal: the failed append is truncated away.
+ * Either failure also fails the streamed records that are still being written to the segment.
+ *
+ * <p>A streamed record is committed in its {@link Reservation}, possibly after records that follow
+ * it in the log. The index's checkpoint therefore lists the reservations that it has passed.
  */
 public final class CommitLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CommitLog.class);
-
-    /** The records covered by one sync, plus the no-op records that only wait for it. */
-    private static final class Batch {
-        final List<PendingRecord> written = new ArrayList<>();
-        final List<PendingRecord> noOps = new ArrayList<>();
-        final IndexFold fold;
-        long bytes;
-
-        Batch(IndexFold fold) {
-            this.fold = fold;
-        }
-    }
 
     private final SegmentFiles files;
     private final ShardIndex index;
@@ -60,6 +53,7 @@ public final class CommitLog implements AutoCloseable {
     private final LongConsumer onSuspectSegment;
     private volatile @Nullable String readOnlyReason;
     private volatile LogPoint end;
+    private volatile long unwrittenBytes;
 
     /**
      * Opens the log at its recovered end.
@@ -79,12 +73,13 @@ public final class CommitLog implements AutoCloseable {
         this.config = config;
         this.listener = listener;
         this.onSuspectSegment = onSuspectSegment;
-        this.writer = new SegmentWriter(files, recovered.end(), config.segmentSizeBytesMax());
+        this.writer =
+                new SegmentWriter(
+                        files, recovered.end(), config.segmentSizeBytesMax(), usage::setSizeBytes);
         this.end = recovered.end();
-        usage.setSizeBytes(end.segment(), end.offset());
     }
 
-    /** Returns the position of the next record as of the last commit. */
+    /** Returns the position before which the log is durable and has no reservations. */
     public LogPoint end() {
         return end;
     }
@@ -101,7 +96,7 @@ public final class CommitLog implements AutoCloseable {
     public long remainingBytes() throws IOException {
         return Math.min(
                 config.capacityBytes() - usage.chargedBytes(),
-                files.freeBytes() - config.freeBytesMin());
+                files.freeBytes() - unwrittenBytes - config.freeBytesMin());
     }
 
     /**
@@ -109,43 +104,63 @@ public final class CommitLog implements AutoCloseable {
      */
     public synchronized void commit(List<PendingRecord> records) {
         try {
-            long reclaimingBytes =
-                    records.stream()
-                            .filter(record -> record.purpose() != PendingRecord.Purpose.PUT)
-                            .mapToLong(PendingRecord::recordBytes)
-                            .sum();
+            long reclaimingBytes = 0;
+            for (PendingRecord record : records) {
+                Reservation reservation = record.reservation();
+                if (reservation != null) {
+                    commitStreamed(record, reservation);
+                } else if (record.purpose() != PendingRecord.Purpose.PUT) {
+                    reclaimingBytes += record.recordBytes();
+                }
+            }
             if (reclaimingBytes > 0) {
                 files.ensureHeadroom(reclaimingBytes);
             }
-            long remaining = remainingBytes();
-            Batch batch = newBatch();
-            for (PendingRecord record : records) {
-                if (!needsWrite(record, batch, remaining)) {
-                    continue;
-                }
-                long bytes = batch.bytes + record.recordBytes();
-                boolean fits = writer.fits(bytes);
-                // Recovery verifies only one batch of the log's tail, so a sync must not cover more
-                // than that.
-                if (!fits || bytes > config.batchBytesMax()) {
-                    remaining -= batch.bytes;
-                    write(batch);
-                    if (!fits) {
-                        roll();
-                    }
-                    batch = newBatch();
-                }
-                LogPoint at = writer.end().plus(batch.bytes);
-                batch.fold.add(record.header(), at);
-                batch.written.add(record);
-                batch.bytes += record.recordBytes();
-            }
-            write(batch);
+            commitWhole(records);
         } catch (IOException e) {
             failUnfinished(records, handleFatalError("log write failed: " + e.getMessage(), e));
         } catch (RuntimeException e) {
             failUnfinished(records, handleFatalError("index or log failed: " + e.getMessage(), e));
         }
+        updateStatus();
+    }
+
+    /**
+     * Writes the next piece of a streamed record, without a sync. The first piece reserves the
+     * record's space. The caller ends the reservation with {@link #commit} or {@link #abort}.
+     *
+     * @param piece whole pages, unless it is the last piece; not released
+     * @return false if the reservation has ended with a {@link Reservation#failure}
+     */
+    public synchronized boolean write(Reservation reservation, ByteBuf piece) {
+        try {
+            if (reservation.failure() == null) {
+                requireWritable();
+                if (!reservation.isPlaced()) {
+                    reserve(reservation);
+                }
+                writePiece(reservation, piece);
+            }
+        } catch (IOException | RuntimeException e) {
+            reservation.fail(handleFatalError("log write failed: " + e.getMessage(), e));
+        }
+        if (reservation.failure() != null) {
+            release(reservation);
+        }
+        updateStatus();
+        return reservation.failure() == null;
+    }
+
+    /** Discards an uncommitted streamed record and frees its space. Idempotent. */
+    public synchronized void abort(Reservation reservation) {
+        reservation.fail(new ShardException(ShardFailure.REJECTED, "the upload was aborted"));
+        release(reservation);
+        updateStatus();
+    }
+
+    /** Returns the segments that may still change. The last one is the open segment. */
+    public synchronized NavigableSet<Long> writableSegments() {
+        return writer.writableSegments();
     }
 
     /**
@@ -160,13 +175,21 @@ public final class CommitLog implements AutoCloseable {
                 || !fold.markObsolete(segment, shards, deleted, index.published())) {
             return false;
         }
-        fold.apply(writer.end());
+        apply(fold);
         return true;
     }
 
-    /** Seals the open segment so that it can be compacted. Does nothing if that is not possible. */
-    public synchronized void seal(long segment) {
-        if (readOnlyReason != null || writer.end().segment() != segment) {
+    /**
+     * Seals the open segment so that it can be compacted, if its usage meets the condition. Does
+     * nothing if that is not possible, or while reservations distort its usage.
+     */
+    public synchronized void sealIf(Predicate<SegmentUsage.Sizes> condition) {
+        long segment = writer.end().segment();
+        SegmentUsage.Sizes used = usage.all().get(segment);
+        if (readOnlyReason != null
+                || writer.hasReservations()
+                || used == null
+                || !condition.test(used)) {
             return;
         }
         try {
@@ -186,8 +209,170 @@ public final class CommitLog implements AutoCloseable {
         index.apply(changes);
     }
 
-    private Batch newBatch() {
-        return new Batch(new IndexFold(index, usage));
+    private void commitWhole(List<PendingRecord> records) throws IOException {
+        long remaining = remainingBytes();
+        CommitBatch batch = newBatch();
+        for (PendingRecord record : records) {
+            if (record.isFinished()) {
+                continue;
+            }
+            requireWritable();
+            if (!batch.needsWrite(record)) {
+                continue;
+            }
+            long bytes = batch.bytes + record.recordBytes();
+            if (record.purpose() == PendingRecord.Purpose.PUT && bytes > remaining) {
+                record.fail(diskFull(remaining));
+                continue;
+            }
+            // Recovery verifies only one batch of the log's tail, so a sync must not cover more
+            // than that.
+            if (!writer.fits(bytes) || bytes > config.batchBytesMax()) {
+                remaining -= batch.bytes;
+                append(batch);
+                if (!writer.fits(record.recordBytes())) {
+                    roll();
+                }
+                batch = newBatch();
+            }
+            batch.add(record, writer.end().plus(batch.bytes));
+        }
+        append(batch);
+    }
+
+    private void append(CommitBatch batch) throws IOException {
+        if (!batch.written.isEmpty()) {
+            LogPoint at = writer.end();
+            LogPoint durable = writer.durableEnd();
+            try {
+                writer.append(batch.written, batch.bytes);
+            } catch (IOException e) {
+                batch.fail(recoverFromWriteFailure(durable, e));
+                return;
+            }
+            try {
+                apply(batch.fold);
+            } catch (ShardIndex.IndexException e) {
+                // RocksDB rejects writes after a flush ran out of space, and resumes when there is
+                // space.
+                if (DiskErrors.isFull(e)) {
+                    writer.rewind(durable, diskFull(0));
+                }
+                throw e;
+            }
+            updateStatus();
+            for (PendingRecord record : batch.written) {
+                at = at.plus(record.recordBytes());
+                acknowledge(record, at.compareTo(end) < 0 ? at : end);
+            }
+        }
+        for (PendingRecord record : batch.noOps) {
+            record.succeed();
+        }
+    }
+
+    private void reserve(Reservation reservation) throws IOException {
+        if (reservation.purpose() == PendingRecord.Purpose.PUT) {
+            long remaining = remainingBytes();
+            if (reservation.regionBytes() > remaining) {
+                throw diskFull(remaining);
+            }
+        } else {
+            files.ensureHeadroom(reservation.regionBytes());
+        }
+        if (!writer.fits(reservation.regionBytes())) {
+            roll();
+        }
+        writer.reserve(reservation);
+    }
+
+    private void writePiece(Reservation reservation, ByteBuf piece) throws IOException {
+        try {
+            writer.write(reservation, piece);
+        } catch (IOException e) {
+            throw recoverFromWriteFailure(writer.durableEnd(reservation.position().segment()), e);
+        }
+    }
+
+    private void commitStreamed(PendingRecord record, Reservation reservation) throws IOException {
+        requireWritable();
+        ShardException failure = reservation.failure();
+        if (failure != null) {
+            record.fail(failure);
+            return;
+        }
+        CommitBatch batch = newBatch();
+        if (!batch.needsWrite(record)) {
+            abort(reservation);
+            append(batch);
+            return;
+        }
+        batch.add(record, reservation.position());
+        LogPoint durable = writer.durableEnd(reservation.position().segment());
+        try {
+            writer.commit(reservation, record);
+            apply(batch.fold);
+        } catch (IOException e) {
+            writer.revoke(reservation);
+            record.fail(recoverFromWriteFailure(durable, e));
+            return;
+        } catch (ShardIndex.IndexException e) {
+            if (DiskErrors.isFull(e)) {
+                writer.revoke(reservation);
+                writer.rewind(durable, diskFull(0));
+            }
+            throw e;
+        }
+        release(reservation);
+        updateStatus();
+        acknowledge(record, end);
+    }
+
+    private void release(Reservation reservation) {
+        // A read-only log may hold records that are durable but not indexed.
+        if (!reservation.isPlaced() || readOnlyReason != null) {
+            return;
+        }
+        try {
+            try {
+                writer.release(reservation);
+            } catch (IOException e) {
+                var _ =
+                        recoverFromWriteFailure(
+                                writer.durableEnd(reservation.position().segment()), e);
+            }
+        } catch (IOException | RuntimeException e) {
+            var _ = handleFatalError("could not free a reservation: " + e.getMessage(), e);
+        }
+    }
+
+    private void acknowledge(PendingRecord record, LogPoint settled) {
+        if (record.purpose() != PendingRecord.Purpose.MOVE) {
+            listener.onDurable(DurableChange.of(record.header(), settled));
+        }
+        record.succeed();
+    }
+
+    private CommitBatch newBatch() {
+        return new CommitBatch(files, new IndexFold(index, usage));
+    }
+
+    private void apply(IndexFold fold) {
+        LogPoint checkpoint = writer.durableEnd();
+        fold.apply(checkpoint, writer.reservationsBefore(checkpoint));
+    }
+
+    private void updateStatus() {
+        if (readOnlyReason == null) {
+            end = writer.settledEnd();
+            unwrittenBytes = writer.unwrittenBytes();
+        }
+    }
+
+    private void requireWritable() {
+        if (readOnlyReason != null) {
+            throw new ShardException(ShardFailure.UNAVAILABLE, "read only: " + readOnlyReason);
+        }
     }
 
     private void roll() throws IOException {
@@ -198,129 +383,44 @@ public final class CommitLog implements AutoCloseable {
                 throw new ShardException(ShardFailure.DISK_FULL, "no space for a new segment", e);
             }
             LOG.warn("failed to close segment {}", writer.end().segment(), e);
-            writer.abandon();
+            writer.abandon(writer.end().segment(), writeFailed(e));
         }
         onSegmentStarted();
     }
 
     private void onSegmentStarted() {
-        end = writer.end();
-        usage.setSizeBytes(end.segment(), 0);
+        updateStatus();
         // Recovery replays from the last index flush, so flushing here limits it to one or two
         // segments.
         index.startFlush();
     }
 
-    private void write(Batch batch) throws IOException {
-        if (!batch.written.isEmpty()) {
-            List<LogPoint> positions;
-            try {
-                positions = writer.append(batch.written);
-            } catch (IOException e) {
-                ShardException failure = recoverFromWriteFailure(e);
-                batch.written.forEach(record -> record.fail(failure));
-                batch.noOps.forEach(record -> record.fail(failure));
-                return;
-            }
-            index(batch);
-            end = writer.end();
-            usage.setSizeBytes(end.segment(), end.offset());
-            for (int i = 0; i < positions.size(); i++) {
-                PendingRecord record = batch.written.get(i);
-                if (record.purpose() != PendingRecord.Purpose.MOVE) {
-                    listener.onDurable(DurableChange.of(record.header(), positions.get(i)));
-                }
-                record.succeed();
-            }
-        }
-        batch.noOps.forEach(PendingRecord::succeed);
-    }
-
-    /** RocksDB rejects writes after a flush ran out of space, and resumes when there is space. */
-    private void index(Batch batch) throws IOException {
-        try {
-            batch.fold.apply(writer.end());
-        } catch (ShardIndex.IndexException e) {
-            if (DiskErrors.isFull(e)) {
-                writer.rewind(end);
-            }
-            throw e;
-        }
-    }
-
     /**
-     * Returns whether the record must be written. If not, it fails here or completes with the
-     * batch.
+     * Restores the log to a writable state after a failed write and returns the error to report.
+     *
+     * @param durable the end of the durable records in the segment that failed
      */
-    private boolean needsWrite(PendingRecord record, Batch batch, long remaining) {
-        if (readOnlyReason != null) {
-            record.fail(
-                    new ShardException(ShardFailure.UNAVAILABLE, "read only: " + readOnlyReason));
-            return false;
-        }
-        ShardId shard = record.header().shard();
-        Optional<IndexEntry> current = batch.fold.find(shard);
-        return switch (record.purpose()) {
-            case PUT -> {
-                if (current.isPresent() && !current.get().position().equals(record.replaces())) {
-                    resolveDuplicatePut(record, current.get(), batch);
-                    yield false;
-                }
-                boolean fits = batch.bytes + record.recordBytes() <= remaining;
-                if (!fits) {
-                    record.fail(diskFull(remaining));
-                }
-                yield fits;
-            }
-            case DELETE -> {
-                if (current.isEmpty()) {
-                    batch.noOps.add(record);
-                }
-                yield current.isPresent();
-            }
-            case MOVE -> {
-                Optional<LogPoint> place =
-                        switch (record.header().kind()) {
-                            case SHARD -> current.map(IndexEntry::position);
-                            case TOMBSTONE -> batch.fold.tombstone(shard);
-                        };
-                boolean isLive = place.isPresent() && place.get().equals(record.replaces());
-                if (!isLive) {
-                    batch.noOps.add(record);
-                }
-                yield isLive;
-            }
-        };
-    }
-
-    private static void resolveDuplicatePut(PendingRecord record, IndexEntry current, Batch batch) {
-        if (current.blake3().equals(record.header().blake3())) {
-            batch.noOps.add(record);
-        } else {
-            record.fail(PutVerifier.conflictingContent(record.header().shard()));
-        }
-    }
-
-    /**
-     * Restores the log to a writable state after a failed append and returns the error for the
-     * batch.
-     */
-    private ShardException recoverFromWriteFailure(IOException cause) throws IOException {
-        String message = "write failed: " + cause.getMessage();
+    private ShardException recoverFromWriteFailure(LogPoint durable, IOException cause)
+            throws IOException {
         if (DiskErrors.isFull(cause)) {
             try {
-                writer.rewind(writer.end());
+                writer.rewind(durable, diskFull(0));
                 return diskFull(0);
             } catch (IOException e) {
-                LOG.warn(
-                        "abandoning segment {} after a failed truncate", writer.end().segment(), e);
+                LOG.warn("abandoning segment {} after a failed truncate", durable.segment(), e);
             }
         }
-        LOG.error("abandoning segment {} after a failed write", writer.end().segment(), cause);
-        onSuspectSegment.accept(writer.end().segment());
-        writer.abandon();
+        LOG.error("abandoning segment {} after a failed write", durable.segment(), cause);
+        onSuspectSegment.accept(durable.segment());
+        ShardException failure = writeFailed(cause);
+        writer.abandon(durable.segment(), failure);
         onSegmentStarted();
-        return new ShardException(ShardFailure.UNAVAILABLE, message, cause);
+        return failure;
+    }
+
+    private static ShardException writeFailed(IOException cause) {
+        return new ShardException(
+                ShardFailure.UNAVAILABLE, "write failed: " + cause.getMessage(), cause);
     }
 
     private ShardException handleFatalError(String reason, Exception cause) {
@@ -337,9 +437,13 @@ public final class CommitLog implements AutoCloseable {
         return new ShardException(ShardFailure.UNAVAILABLE, "read only: " + reason, cause);
     }
 
-    private static void failUnfinished(List<PendingRecord> records, ShardException failure) {
+    private void failUnfinished(List<PendingRecord> records, ShardException failure) {
         for (PendingRecord record : records) {
             if (!record.isFinished()) {
+                Reservation reservation = record.reservation();
+                if (reservation != null) {
+                    abort(reservation);
+                }
                 record.fail(failure);
             }
         }

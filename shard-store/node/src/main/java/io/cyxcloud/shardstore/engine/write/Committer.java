@@ -1,37 +1,29 @@
 package io.cyxcloud.shardstore.engine.write;
 
-import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.engine.log.PendingRecord;
+import io.cyxcloud.shardstore.protocol.ShardException;
+import io.cyxcloud.shardstore.protocol.ShardFailure;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.locks.LockSupport;
 
 /**
- * Implements group commit: one thread passes queued records to the log in batches. The queue fills
- * during each sync, so batches grow with load and a single record is never delayed.
+ * Implements group commit: one thread passes all queued work to the log. The queue fills during
+ * each sync, so batches grow with load and a single record is never delayed. The engine limits the
+ * queued records, and the server limits the queued pieces. Thread-safe.
  */
 public final class Committer {
-    private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
-
     private final CommitLog log;
-    private final long batchBytesMax;
-    // An empty element is the stop signal.
-    private final BlockingQueue<Optional<PendingRecord>> queue;
     private final Thread thread;
-    private final AtomicBoolean stopping = new AtomicBoolean();
-    // The record that did not fit in the previous batch. Confined to the committer thread.
-    private @Nullable PendingRecord overflow;
+    private final Object lock = new Object();
+    // All guarded by the lock.
+    private List<PendingPiece> pieces = new ArrayList<>();
+    private List<PendingRecord> records = new ArrayList<>();
+    private boolean parked;
+    private boolean closed;
 
-    public Committer(String name, CommitLog log, EngineConfig config) {
+    public Committer(String name, CommitLog log) {
         this.log = log;
-        this.batchBytesMax = config.batchBytesMax();
-        this.queue = new ArrayBlockingQueue<>(config.queueCountMax() + 1);
         this.thread = Thread.ofPlatform().name("committer-" + name).unstarted(this::run);
     }
 
@@ -39,53 +31,88 @@ public final class Committer {
         thread.start();
     }
 
-    /** Queues a record. The engine enforces {@code queueCountMax}, so the queue cannot overflow. */
+    /** Queues a record behind all queued pieces, or fails it if the committer is closed. */
     public void enqueue(PendingRecord record) {
-        queue.add(Optional.of(record));
+        boolean accepted;
+        boolean wake;
+        synchronized (lock) {
+            accepted = !closed && records.add(record);
+            wake = parked;
+            parked = false;
+        }
+        if (wake) {
+            LockSupport.unpark(thread);
+        }
+        if (!accepted) {
+            record.fail(shuttingDown());
+        }
     }
 
-    /** Commits the queued records and stops. Callers must not enqueue afterwards. */
-    public void close() throws InterruptedException {
-        if (stopping.compareAndSet(false, true)) {
-            queue.put(Optional.empty());
+    /** Queues a piece. Returns false if the committer is closed. Runs no callbacks. */
+    boolean enqueue(PendingPiece piece) {
+        boolean accepted;
+        boolean wake;
+        synchronized (lock) {
+            accepted = !closed && pieces.add(piece);
+            wake = parked;
+            parked = false;
         }
+        if (wake) {
+            LockSupport.unpark(thread);
+        }
+        return accepted;
+    }
+
+    static ShardException shuttingDown() {
+        return new ShardException(ShardFailure.UNAVAILABLE, "node is shutting down");
+    }
+
+    /** Rejects further work, finishes the queued work and stops. */
+    public void close() throws InterruptedException {
+        synchronized (lock) {
+            closed = true;
+        }
+        LockSupport.unpark(thread);
         thread.join();
     }
 
     private void run() {
-        try {
-            for (PendingRecord first = next(); first != null; first = next()) {
-                log.commit(gather(first));
-            }
-        } catch (InterruptedException e) {
-            LOG.error("committer interrupted");
+        boolean running = true;
+        while (running) {
+            running = step();
         }
     }
 
-    private @Nullable PendingRecord next() throws InterruptedException {
-        PendingRecord held = overflow;
-        overflow = null;
-        return held != null ? held : queue.take().orElse(null);
-    }
-
-    /** Takes queued records up to the batch size limit. */
-    private List<PendingRecord> gather(PendingRecord first) {
-        List<PendingRecord> batch = new ArrayList<>();
-        batch.add(first);
-        long bytes = first.recordBytes();
-        while (true) {
-            Optional<PendingRecord> more = queue.peek();
-            // Leave the stop signal in the queue for the main loop.
-            if (more == null || more.isEmpty()) {
-                return batch;
+    /** Does the queued work, or waits for some. Returns false when the committer has finished. */
+    private boolean step() {
+        List<PendingPiece> takenPieces;
+        List<PendingRecord> takenRecords;
+        boolean idle;
+        synchronized (lock) {
+            takenPieces = pieces;
+            takenRecords = records;
+            idle = pieces.isEmpty() && records.isEmpty();
+            if (idle && closed) {
+                return false;
             }
-            PendingRecord record = queue.remove().orElseThrow();
-            bytes += record.recordBytes();
-            if (bytes > batchBytesMax) {
-                overflow = record;
-                return batch;
+            if (!idle) {
+                pieces = new ArrayList<>();
+                records = new ArrayList<>();
             }
-            batch.add(record);
+            parked = idle;
         }
+        if (idle) {
+            // A callback may have set the flag, which would close the next channel used.
+            var _ = Thread.interrupted();
+            LockSupport.park(this);
+            return true;
+        }
+        for (PendingPiece piece : takenPieces) {
+            piece.writeTo(log);
+        }
+        if (!takenRecords.isEmpty()) {
+            log.commit(takenRecords);
+        }
+        return true;
     }
 }

@@ -11,7 +11,11 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class WriteGate {
     private static final int BUSY_RETRY_MS = 20;
 
+    /** Open uploads hold no buffers, so far more of them are allowed than of queued records. */
+    private static final int UPLOADS_PER_QUEUE_SLOT = 4;
+
     private final EngineConfig config;
+    private final AtomicInteger uploads = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicInteger count = new AtomicInteger();
 
@@ -34,7 +38,21 @@ public final class WriteGate {
         count.decrementAndGet();
     }
 
+    /** Acquires a slot for a streamed shard or throws BUSY. */
+    void acquireUpload() {
+        if (uploads.incrementAndGet() > (long) UPLOADS_PER_QUEUE_SLOT * config.queueCountMax()) {
+            releaseUpload();
+            throw new ShardException(
+                    ShardFailure.BUSY, "too many open uploads", BUSY_RETRY_MS, null);
+        }
+    }
+
+    void releaseUpload() {
+        uploads.decrementAndGet();
+    }
+
+    /** Returns the number of queued records and open uploads. */
     public int count() {
-        return count.get();
+        return count.get() + uploads.get();
     }
 }

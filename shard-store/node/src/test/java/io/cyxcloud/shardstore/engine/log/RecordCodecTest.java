@@ -51,6 +51,27 @@ final class RecordCodecTest {
     }
 
     @Test
+    void aStreamedPayloadStartsOnTheSecondPage() {
+        RecordHeader header = new RecordHeader(RecordKind.SHARD, SHARD, 1, HASH, 5, true);
+
+        assertThat(RecordCodec.decode(encoded(header, 9), AT)).contains(header);
+        assertThat(header.payloadOffset()).isEqualTo(4096);
+        assertThat(header.recordBytes()).isEqualTo(8192);
+    }
+
+    @Test
+    void paddingIsValidOnlyIntactAndAtItsPosition() {
+        ByteBuffer bytes = ByteBuffer.allocate(4096);
+        RecordCodec.encodePadding(AT, 8192, bytes);
+        bytes.flip();
+
+        assertThat(RecordCodec.decodePadding(bytes, AT)).isEqualTo(8192);
+        assertThat(RecordCodec.decode(bytes, AT)).isEmpty();
+        assertThat(RecordCodec.decodePadding(bytes, AT.plus(4096))).isZero();
+        assertThat(RecordCodec.decodePadding(bytes.putInt(32, 16_384), AT)).isZero();
+    }
+
+    @Test
     void readsTombstones() {
         RecordHeader header = RecordHeader.tombstone(SHARD, 5);
 
@@ -113,7 +134,7 @@ final class RecordCodecTest {
     @ParameterizedTest
     @CsvSource({"0,4096", "1,4096", "3996,4096", "3997,8192", "65536,69632", "409600,413696"})
     void recordsFillWholePages(int sizeBytes, long recordBytes) {
-        assertThat(RecordCodec.recordBytes(sizeBytes)).isEqualTo(recordBytes);
+        assertThat(RecordCodec.recordBytes(sizeBytes, false)).isEqualTo(recordBytes);
     }
 
     @Test

@@ -13,7 +13,9 @@ import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.engine.api.EngineListener;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
 import io.cyxcloud.shardstore.engine.log.SpaceReserve;
+import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +62,7 @@ final class DiskMaintenanceTest {
                         4L << 20,
                         256,
                         400 << 10,
-                        1,
+                        0,
                         true,
                         eager);
         EngineListener listener =
@@ -158,6 +160,18 @@ final class DiskMaintenanceTest {
         byte[] retained = TestShards.bytes(2);
         assertThat(TestShards.read(engine, 2, 0, retained.length)).isEqualTo(retained);
         assertThat(directory.resolve(SpaceReserve.FILE_NAME)).isNotEmptyFile();
+    }
+
+    @Test
+    void scrubbingFindsAWrongHash() {
+        open(1L << 40);
+        assertSucceeds(
+                engine.put(
+                        TestShards.id(1),
+                        Unpooled.wrappedBuffer(TestShards.bytes(1)),
+                        Blake3.hash(TestShards.bytes(3))));
+
+        await().atMost(TIMEOUT).until(() -> corrupt.contains(TestShards.id(1)));
     }
 
     @Test
