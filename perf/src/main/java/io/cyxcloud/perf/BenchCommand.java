@@ -1,5 +1,6 @@
 package io.cyxcloud.perf;
 
+import io.cyxcloud.perf.compare.BenchCompareCommand;
 import io.cyxcloud.perf.disk.BenchStoreCommand;
 import io.cyxcloud.perf.fold.BenchFoldCommand;
 import io.cyxcloud.perf.kernel.BenchKernelsCommand;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Command;
         description = "Measure throughput, latency and CPU time.",
         subcommands = {
             BenchS3Command.class,
+            BenchCompareCommand.class,
             BenchKernelsCommand.class,
             BenchTransportCommand.class,
             BenchStoreCommand.class,

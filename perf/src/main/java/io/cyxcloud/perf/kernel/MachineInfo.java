@@ -1,9 +1,7 @@
 package io.cyxcloud.perf.kernel;
 
 import io.cyxcloud.ingest.erasure.Coders;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.cyxcloud.perf.measure.Processor;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import jdk.incubator.vector.VectorShape;
@@ -14,27 +12,12 @@ import jdk.incubator.vector.VectorShape;
  * @param coder the erasure coder that the data path selects on it
  */
 record MachineInfo(String processor, String jvm, int vectorBits, String coder) {
-    private static final Path CPU_INFO = Path.of("/proc/cpuinfo");
-
     static MachineInfo current() {
         return new MachineInfo(
-                processorName(),
+                Processor.name(),
                 "Java " + Runtime.version(),
                 VectorShape.preferredShape().vectorBitSize(),
                 Coders.chosen().name());
-    }
-
-    private static String processorName() {
-        try {
-            return Files.readString(CPU_INFO)
-                    .lines()
-                    .filter(line -> line.startsWith("model name"))
-                    .map(line -> line.substring(line.indexOf(':') + 1).strip())
-                    .findFirst()
-                    .orElse(System.getProperty("os.arch", ""));
-        } catch (IOException e) {
-            return System.getProperty("os.arch", "");
-        }
     }
 
     String text() {

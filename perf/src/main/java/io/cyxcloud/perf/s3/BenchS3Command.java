@@ -91,7 +91,7 @@ public final class BenchS3Command implements Callable<Integer> {
             defaultValue = "16MiB",
             paramLabel = "SIZE",
             converter = SizeConverter.class,
-            description = "Object size, from 0 to 512MiB. Default: ${DEFAULT-VALUE}.")
+            description = "Object size, from 0 to 1GiB. Default: ${DEFAULT-VALUE}.")
     ByteSize size;
 
     @Option(
@@ -137,7 +137,7 @@ public final class BenchS3Command implements Callable<Integer> {
     @Option(names = "--unsigned-payload", description = "Do not hash bodies (the default).")
     boolean unsignedPayload;
 
-    @Option(names = "--verify", description = "Verify every byte of every GET with CRC32C.")
+    @Option(names = "--verify", description = "Verify every byte of every GET.")
     boolean verify;
 
     @Option(
@@ -232,7 +232,7 @@ public final class BenchS3Command implements Callable<Integer> {
 
     private BenchPlan plan() {
         if (size.bytes() > Payload.SIZE_BYTES_MAX) {
-            throw new IllegalArgumentException("size " + size + ": expected 0 to 512MiB");
+            throw new IllegalArgumentException("size " + size + ": expected 0 to 1GiB");
         }
         long seed = System.nanoTime() ^ (ProcessHandle.current().pid() << 48);
         Integer count = objectCount;

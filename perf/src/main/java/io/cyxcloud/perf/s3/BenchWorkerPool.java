@@ -5,6 +5,7 @@ import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,6 +38,7 @@ final class BenchWorkerPool {
     private final CountDownLatch ended;
     private volatile boolean measuring;
     private volatile boolean stopped;
+    private OptionalLong endNs = OptionalLong.empty();
 
     BenchWorkerPool(
             int size, Supplier<S3Session> sessions, long operationCountMax, Operation operation) {
@@ -56,6 +58,14 @@ final class BenchWorkerPool {
 
     void measure(boolean on) {
         measuring = on;
+    }
+
+    /**
+     * Makes each worker exit when one of its operations ends after this {@link System#nanoTime}.
+     * Call it before {@link #start}.
+     */
+    void stopAfter(long timeNs) {
+        endNs = OptionalLong.of(timeNs);
     }
 
     /** Stops starting new operations. */
@@ -124,6 +134,9 @@ final class BenchWorkerPool {
                 long number = next.getAndIncrement();
                 while (!stopped && number < operationCountMax) {
                     runOne(number);
+                    if (endNs.isPresent() && System.nanoTime() - endNs.getAsLong() >= 0) {
+                        break;
+                    }
                     number = next.getAndIncrement();
                 }
             } catch (IOException closeFailed) {

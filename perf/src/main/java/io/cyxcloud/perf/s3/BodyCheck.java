@@ -1,44 +1,50 @@
 package io.cyxcloud.perf.s3;
 
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
- * Verifies a response body as it arrives. It checks the length and the first bytes and, with {@code
- * full}, the CRC32C of the entire body. One per response; not thread-safe.
+ * Compares a response body with the stored bytes as it arrives. One per response; not thread-safe.
  */
 final class BodyCheck implements BodySink {
     private final Payload payload;
     private final long objectIndex;
-    private final boolean full;
-    private final ByteBuffer prefix;
-    private final CRC32C crc = new CRC32C();
-    private long receivedBytes;
-    private boolean prefixDiffers;
+    private final int end;
+    private final int comparedEnd;
+    private long offset;
+    private boolean differs;
 
+    /** Expects a whole object. Without {@code full}, only its length and prefix are checked. */
     BodyCheck(Payload payload, long objectIndex, boolean full) {
         this.payload = payload;
         this.objectIndex = objectIndex;
-        this.full = full;
-        this.prefix = payload.prefixOf(objectIndex);
+        this.end = payload.sizeBytes();
+        this.comparedEnd = full ? end : Math.min(end, Payload.PREFIX_BYTES);
+    }
+
+    /** Expects a range of an object, and compares every byte. */
+    BodyCheck(Payload payload, long objectIndex, int offset, int lengthBytes) {
+        this.payload = payload;
+        this.objectIndex = objectIndex;
+        this.offset = offset;
+        this.end = offset + lengthBytes;
+        this.comparedEnd = end;
     }
 
     @Override
     public void accept(ByteBuffer part) {
-        receivedBytes += part.remaining();
-        ByteBuffer rest = part.duplicate();
-        while (prefix.hasRemaining() && rest.hasRemaining()) {
-            prefixDiffers |= prefix.get() != rest.get();
+        long compareBytes = Math.min(part.remaining(), comparedEnd - offset);
+        for (int done = 0; done < compareBytes; ) {
+            ByteBuffer expected = payload.pieceAt(objectIndex, (int) offset + done);
+            int count = (int) Math.min(expected.remaining(), compareBytes - done);
+            expected.limit(expected.position() + count);
+            differs |= expected.mismatch(part.slice(part.position() + done, count)) >= 0;
+            done += count;
         }
-        if (full) {
-            crc.update(part);
-        }
+        offset += part.remaining();
     }
 
     /** Returns whether the body is complete and matches the stored object. */
     boolean passes() {
-        return receivedBytes == payload.sizeBytes()
-                && !prefixDiffers
-                && (!full || (int) crc.getValue() == payload.crc32c(objectIndex));
+        return offset == end && !differs;
     }
 }

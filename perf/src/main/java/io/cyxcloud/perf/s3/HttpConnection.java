@@ -105,9 +105,11 @@ final class HttpConnection implements Closeable {
      *
      * @param head the request line and headers, ending with the empty line
      * @param body the parts of the body, in order
-     * @param sink receives the response body
+     * @param sink receives the body of a successful response
+     * @param errorSink receives the body of any other response
      */
-    HttpResponse exchange(String head, ByteBuffer[] body, BodySink sink) throws IOException {
+    HttpResponse exchange(String head, ByteBuffer[] body, BodySink sink, BodySink errorSink)
+            throws IOException {
         reusable = false;
         IOException sendFailure = send(head, body);
         HttpResponse response;
@@ -116,7 +118,7 @@ final class HttpConnection implements Closeable {
         } catch (IOException e) {
             throw sendFailure == null ? e : sendFailure;
         }
-        readBody(head.startsWith("HEAD "), response, sink);
+        readBody(head.startsWith("HEAD "), response, response.isSuccess() ? sink : errorSink);
         boolean keepAlive =
                 !response.header("connection").orElse("").toLowerCase(Locale.ROOT).equals("close");
         reusable = keepAlive && sendFailure == null && reusable;

@@ -4,7 +4,6 @@ import com.sun.management.OperatingSystemMXBean;
 import io.cyxcloud.perf.measure.ServerCpu;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -199,7 +198,7 @@ final class S3Bench {
 
     private void put(S3Session session, String key, long index) throws IOException {
         String hash = plan.signPayload() ? payload.sha256(index) : RequestSigner.UNSIGNED_PAYLOAD;
-        session.put(key, new ByteBuffer[] {payload.prefixOf(index), payload.rest()}, hash);
+        session.put(key, payload.body(index), hash);
     }
 
     private void clean(long getCount, long operationCount, boolean createdBucket)

@@ -81,8 +81,20 @@ final class S3Session implements Closeable {
 
     /** Reads an object and verifies it with the check. */
     void get(String key, BodyCheck check) throws IOException {
+        get(key, new TreeMap<>(), check);
+    }
+
+    /** Reads a range of an object and verifies it with the check. */
+    void getRange(String key, int offset, int lengthBytes, BodyCheck check) throws IOException {
+        SortedMap<String, String> headers = new TreeMap<>();
+        headers.put("range", "bytes=" + offset + "-" + (offset + lengthBytes - 1));
+        get(key, headers, check);
+    }
+
+    private void get(String key, SortedMap<String, String> headers, BodyCheck check)
+            throws IOException {
         String path = bucketPath + "/" + key;
-        exchange("GET", path, "", new TreeMap<>(), NO_BODY, RequestSigner.UNSIGNED_PAYLOAD, check);
+        exchange("GET", path, "", headers, NO_BODY, RequestSigner.UNSIGNED_PAYLOAD, check);
         if (!check.passes()) {
             throw new S3Failure("wrong bytes", key + " differs from the stored object");
         }
@@ -133,20 +145,10 @@ final class S3Session implements Closeable {
             BodySink sink)
             throws IOException {
         String head = formatHeaders(method, path, query, headers, sizeOf(body), payloadHash);
-        // Keep the first bytes, which contain the error code if the request failed.
-        StringBuilder start = new StringBuilder();
-        HttpResponse response =
-                connected()
-                        .exchange(
-                                head,
-                                body,
-                                part -> {
-                                    if (start.isEmpty()) {
-                                        append(start, part.slice().limit(errorPrefixLength(part)));
-                                    }
-                                    sink.accept(part);
-                                });
+        StringBuilder error = new StringBuilder();
+        HttpResponse response = connected().exchange(head, body, sink, part -> append(error, part));
         if (!response.isSuccess()) {
+            String start = error.substring(0, Math.min(error.length(), ERROR_BYTES_SHOWN_MAX));
             throw new S3Failure(
                     ("HTTP " + response.status() + " " + errorCode(start)).strip(),
                     method + " " + path + ": HTTP " + response.status() + " " + start);
@@ -232,10 +234,6 @@ final class S3Session implements Closeable {
             throw new IOException("the response is larger than " + RESPONSE_BYTES_MAX + " bytes");
         }
         text.append(UTF_8.decode(part.slice()));
-    }
-
-    private static int errorPrefixLength(ByteBuffer part) {
-        return Math.min(ERROR_BYTES_SHOWN_MAX, part.remaining());
     }
 
     private static long sizeOf(ByteBuffer[] body) {

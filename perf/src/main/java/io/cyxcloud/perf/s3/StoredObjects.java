@@ -4,7 +4,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -62,10 +61,7 @@ public final class StoredObjects implements Closeable {
     }
 
     private boolean put(S3Session session, long index) throws IOException {
-        session.put(
-                key(index),
-                new ByteBuffer[] {payload.prefixOf(index), payload.rest()},
-                RequestSigner.UNSIGNED_PAYLOAD);
+        session.put(key(index), payload.body(index), RequestSigner.UNSIGNED_PAYLOAD);
         return false;
     }
 

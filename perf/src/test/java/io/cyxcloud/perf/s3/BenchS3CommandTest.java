@@ -60,8 +60,8 @@ class BenchS3CommandTest {
 
     @Test
     void rejectsInvalidOptionsWithExpectedValues() {
-        assertThat(run("s3", "--access-key=k", "--secret-key=s", "--size=1GiB")).isEqualTo(2);
-        assertThat(err.toString()).contains("0 to 512MiB");
+        assertThat(run("s3", "--access-key=k", "--secret-key=s", "--size=2GiB")).isEqualTo(2);
+        assertThat(err.toString()).contains("0 to 1GiB");
         assertThat(run("s3", "--access-key=k", "--secret-key=s", "--mix=delete")).isEqualTo(2);
         assertThat(err.toString()).contains("put, get or mixed");
         assertThat(run("s3", "--access-key=k", "--secret-key=s", "--endpoint=ftp://x"))

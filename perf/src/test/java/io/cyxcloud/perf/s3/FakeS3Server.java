@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,27 +19,28 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A minimal in-memory S3 server for client tests, with switches to inject faults. */
-final class FakeS3Server implements AutoCloseable {
+public final class FakeS3Server implements AutoCloseable {
     private static final Pattern KEY = Pattern.compile("<Key>([^<]*)</Key>");
+    private static final Pattern RANGE = Pattern.compile("bytes=(\\d+)-(\\d+)");
 
-    final Map<String, byte[]> objects = new ConcurrentSkipListMap<>();
+    public final Map<String, byte[]> objects = new ConcurrentSkipListMap<>();
     final Set<String> buckets = ConcurrentHashMap.newKeySet();
     final Set<String> payloadHashes = ConcurrentHashMap.newKeySet();
-    volatile boolean rejectsPuts;
-    volatile boolean corrupts;
+    public volatile boolean rejectsPuts;
+    public volatile boolean corrupts;
     volatile boolean chunks;
 
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final HttpServer server;
 
-    FakeS3Server() throws IOException {
+    public FakeS3Server() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 64);
         server.setExecutor(threads);
         server.createContext("/", this::handle);
         server.start();
     }
 
-    URI endpoint() {
+    public URI endpoint() {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     }
 
@@ -97,10 +99,18 @@ final class FakeS3Server implements AutoCloseable {
             }
             case "GET" -> {
                 byte[] found = objects.getOrDefault(key, new byte[0]).clone();
+                Matcher range =
+                        RANGE.matcher(
+                                String.valueOf(exchange.getRequestHeaders().getFirst("Range")));
+                if (range.matches()) {
+                    int first = Integer.parseInt(range.group(1));
+                    found = Arrays.copyOfRange(found, first, Integer.parseInt(range.group(2)) + 1);
+                }
                 if (corrupts && found.length > 0) {
                     found[found.length - 1] ^= 1;
                 }
-                respond(exchange, objects.containsKey(key) ? 200 : 404, found);
+                int status = range.matches() ? 206 : 200;
+                respond(exchange, objects.containsKey(key) ? status : 404, found);
             }
             default -> respond(exchange, 405, error("MethodNotAllowed"));
         }

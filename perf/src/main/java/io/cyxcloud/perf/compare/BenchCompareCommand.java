@@ -1,0 +1,304 @@
+package io.cyxcloud.perf.compare;
+
+import io.cyxcloud.perf.measure.ProcessTable;
+import io.cyxcloud.perf.measure.Processor;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code cyxcloud bench compare}. */
+@Command(
+        name = "compare",
+        mixinStandardHelpOptions = true,
+        description = "Compare CyxCloud with an installed MinIO or with another checkout.",
+        footer = {
+            "Starts both servers in temporary directories and loads them in alternating turns. The"
+                    + " default run takes about 8 minutes and up to 50 GB of disk space.",
+            "Exit code: 0 on success, even if a target is missed; 1 if a server or a request"
+                    + " failed; 2 for invalid options."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class BenchCompareCommand implements Callable<Integer> {
+    /** The time allowed for removing the servers and their data after Ctrl-C. */
+    private static final long STOP_SECONDS_MAX = 180;
+
+    private static final int WARMUP_SECONDS_MAX = 60;
+
+    @Spec CommandSpec spec;
+
+    @Option(
+            names = "--minio",
+            paramLabel = "FILE",
+            description = "MinIO server program. Default: minio on the PATH.")
+    @Nullable Path minio;
+
+    @Option(
+            names = "--baseline",
+            paramLabel = "DIR",
+            description =
+                    "Compare with this CyxCloud checkout instead of MinIO: cold start, 1 GiB"
+                            + " streams, ranges, 256 requests in flight, TCP and failed nodes.")
+    @Nullable Path baseline;
+
+    @Option(
+            names = "--checkout",
+            defaultValue = "${sys:cyxcloud.home:-.}",
+            paramLabel = "DIR",
+            description = "CyxCloud checkout to measure. Default: this one.")
+    Path checkout;
+
+    @Option(
+            names = "--workloads",
+            split = ",",
+            paramLabel = "NAME",
+            description =
+                    "Workloads to run, such as put-16mib,get-4kib. An unknown name lists them."
+                            + " Default: all that have a target for the other server.")
+    List<String> workloadNames = new ArrayList<>();
+
+    @Option(
+            names = "--rounds",
+            defaultValue = "3",
+            paramLabel = "N",
+            description = "Turns per server and workload. Default: ${DEFAULT-VALUE}.")
+    int rounds;
+
+    @Option(
+            names = "--seconds",
+            defaultValue = "4",
+            paramLabel = "N",
+            description =
+                    "Duration of a turn; it ends earlier after writing 2 GiB or 50,000 objects. Default: ${DEFAULT-VALUE}.")
+    int seconds;
+
+    @Option(
+            names = "--warmup-seconds",
+            defaultValue = "60",
+            paramLabel = "N",
+            description = "Warm-up of each server, at most 60. Default: ${DEFAULT-VALUE}.")
+    int warmupSeconds;
+
+    @Option(
+            names = "--settle-seconds",
+            defaultValue = "75",
+            paramLabel = "N",
+            description =
+                    "Time to wait for deferred work, such as packing, after the last PUTs. Default: ${DEFAULT-VALUE}.")
+    int settleSeconds;
+
+    @Option(
+            names = "--objects",
+            defaultValue = "1000",
+            paramLabel = "N",
+            description =
+                    "Number of objects for GETs to read, up to 256 MiB in total. Default: ${DEFAULT-VALUE}.")
+    int objectCount;
+
+    @Option(
+            names = "--directory",
+            defaultValue = "${sys:java.io.tmpdir}",
+            paramLabel = "DIR",
+            description =
+                    "Directory for the servers' temporary data. Default: the system's temporary directory.")
+    Path directory;
+
+    @Option(
+            names = "--output",
+            defaultValue = "target/compare",
+            paramLabel = "DIR",
+            description =
+                    "Directory for compare.md, compare.json and compare.svg. Default: ${DEFAULT-VALUE}.")
+    Path output;
+
+    private final long startNs = System.nanoTime();
+
+    @Override
+    public Integer call() throws IOException {
+        ComparePlan plan = plan();
+        Product subject = checkout("CyxCloud", "--checkout", checkout);
+        Product peer = peer();
+        if (!Files.isDirectory(directory)) {
+            throw usageError("--directory: " + directory + " is not a directory");
+        }
+        if (!ProcessTable.isSupported()) {
+            throw usageError("measuring CPU time needs Linux's /proc");
+        }
+        Files.createDirectories(output);
+        Thread main = Thread.currentThread();
+        CountDownLatch finished = new CountDownLatch(1);
+        Thread onSignal = new Thread(() -> interruptAndAwait(main, finished), "bench-stop");
+        Runtime.getRuntime().addShutdownHook(onSignal);
+        try {
+            return compare(plan, subject, peer);
+        } catch (InterruptedException e) {
+            progress("interrupted; the servers and their data have been removed");
+            return 1;
+        } finally {
+            finished.countDown();
+            try {
+                var _ = Runtime.getRuntime().removeShutdownHook(onSignal);
+            } catch (IllegalStateException alreadyShuttingDown) {
+                // The hook is running, and the latch has released it.
+            }
+        }
+    }
+
+    private int compare(ComparePlan plan, Product subject, Product peer)
+            throws IOException, InterruptedException {
+        List<String> conditions = conditions(plan, subject, peer);
+        conditions.forEach(this::progress);
+        ComparisonRun run = new ComparisonRun(plan, directory.toAbsolutePath(), this::progress);
+        List<Comparison> comparisons = new ArrayList<>();
+        boolean complete = true;
+        for (Layout layout : Layout.values()) {
+            try {
+                comparisons.addAll(run.run(subject, peer, layout));
+            } catch (IOException e) {
+                // The results of the other layout are still valid.
+                progress("failed: " + e.getMessage());
+                complete = false;
+            }
+        }
+        if (!comparisons.isEmpty()) {
+            write(new CompareReport(conditions, comparisons));
+        }
+        boolean errorFree =
+                comparisons.stream()
+                        .flatMap(row -> row.both().stream())
+                        .allMatch(series -> series.errors().isEmpty());
+        return complete && errorFree ? 0 : 1;
+    }
+
+    private List<String> conditions(ComparePlan plan, Product subject, Product peer)
+            throws IOException, InterruptedException {
+        return List.of(
+                subject.name() + ": " + subject.description(),
+                peer.name() + ": " + peer.description(),
+                "Machine: %s, %d cores shared with the client, %s file system"
+                        .formatted(
+                                Processor.name(),
+                                Runtime.getRuntime().availableProcessors(),
+                                Files.getFileStore(directory).type()),
+                "Plan: %d s of warm-up per server, %d rounds of %d s per workload"
+                        .formatted(
+                                plan.warmup().toSeconds(), plan.rounds(), plan.turn().toSeconds()));
+    }
+
+    private void write(CompareReport report) throws IOException {
+        PrintWriter out = spec.commandLine().getOut();
+        out.print(report.markdown());
+        out.flush();
+        Files.writeString(output.resolve("compare.md"), report.markdown());
+        Files.writeString(output.resolve("compare.json"), report.json());
+        Files.writeString(output.resolve("compare.svg"), RatioPlot.svg(report));
+        progress("wrote compare.md, compare.json and compare.svg to " + output);
+    }
+
+    private ComparePlan plan() {
+        requireInRange("--rounds", rounds, 1, 100);
+        requireInRange("--seconds", seconds, 1, 3_600);
+        requireInRange("--warmup-seconds", warmupSeconds, 0, WARMUP_SECONDS_MAX);
+        requireInRange("--settle-seconds", settleSeconds, 0, 3_600);
+        requireInRange("--objects", objectCount, 1, 100_000);
+        return new ComparePlan(
+                workloads(),
+                rounds,
+                Duration.ofSeconds(seconds),
+                Duration.ofSeconds(warmupSeconds),
+                Duration.ofSeconds(settleSeconds),
+                objectCount);
+    }
+
+    private List<Workload> workloads() {
+        List<Workload> targeted =
+                baseline == null ? Workload.AGAINST_MINIO : Workload.AGAINST_BASELINE;
+        if (workloadNames.isEmpty()) {
+            return targeted;
+        }
+        List<Workload> available =
+                Stream.concat(Workload.AGAINST_BASELINE.stream(), Workload.AGAINST_MINIO.stream())
+                        .filter(workload ->
+                                baseline != null || workload.layout() == Layout.ONE_PROCESS)
+                        .map(workload ->
+                                targeted.contains(workload) ? workload : workload.withoutTarget())
+                        .toList();
+        List<String> names = available.stream().map(Workload::name).toList();
+        for (String name : workloadNames) {
+            if (!names.contains(name)) {
+                throw usageError(
+                        "--workloads: '" + name + "' is not one of " + String.join(", ", names));
+            }
+        }
+        return available.stream()
+                .filter(workload -> workloadNames.contains(workload.name()))
+                .toList();
+    }
+
+    private Product peer() {
+        if (baseline != null) {
+            if (minio != null) {
+                throw usageError("--minio and --baseline are mutually exclusive");
+            }
+            return checkout("baseline", "--baseline", baseline);
+        }
+        Optional<Path> program =
+                Optional.ofNullable(minio)
+                        .or(() -> Minio.find(System.getenv().getOrDefault("PATH", "")));
+        if (program.filter(Files::isRegularFile).filter(Files::isExecutable).isEmpty()) {
+            throw usageError(
+                    (minio == null ? "minio is not on the PATH" : minio + " is not a program")
+                            + ". Install the MinIO server, for example with 'micromamba create -p"
+                            + " DIR -c conda-forge minio-server', and pass --minio DIR/bin/minio");
+        }
+        return new Minio(program.orElseThrow().toAbsolutePath());
+    }
+
+    private Checkout checkout(String name, String option, Path home) {
+        if (!Files.isExecutable(home.resolve(Checkout.LAUNCHER))) {
+            throw usageError(
+                    option + ": " + home + " is not a CyxCloud checkout: it has no launcher");
+        }
+        return new Checkout(name, home.toAbsolutePath());
+    }
+
+    private void requireInRange(String option, int value, int min, int max) {
+        if (value < min || value > max) {
+            throw usageError(option + " " + value + ": expected " + min + " to " + max);
+        }
+    }
+
+    private ParameterException usageError(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+
+    private void progress(String line) {
+        Duration elapsed = Duration.ofNanos(System.nanoTime() - startNs);
+        PrintWriter err = spec.commandLine().getErr();
+        err.printf("%2d:%02d %s%n", elapsed.toMinutes(), elapsed.toSecondsPart(), line);
+        err.flush();
+    }
+
+    private static void interruptAndAwait(Thread main, CountDownLatch finished) {
+        main.interrupt();
+        try {
+            var _ = finished.await(STOP_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.cyxcloud.perf.compare;
+
+import io.cyxcloud.server.pki.RootCredentials;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+
+/**
+ * A CyxCloud checkout, started through its own launcher. Only options, output and files that every
+ * version since commit a6af9d04 has are used.
+ *
+ * @param home the absolute path of the directory that contains the launcher
+ */
+record Checkout(String name, Path home) implements Product {
+    static final String LAUNCHER = "cyxcloud";
+
+    /** The only variable that is passed on. The others would change the default settings. */
+    private static final String JAVA_OPTIONS = "CYXCLOUD_JAVA_OPTS";
+
+    private static final Pattern ENDPOINT = Pattern.compile("endpoint +(http://\\S+)");
+    private static final List<String> PORTS =
+            List.of(
+                    "gateway.port",
+                    "broker.port",
+                    "broker.controllerPort",
+                    "placement.port",
+                    "dev.nodePort");
+
+    @Override
+    public String description() throws InterruptedException {
+        String version =
+                ServerProcess.firstLineOf(
+                                "git", "-C", home.toString(), "describe", "--always", "--dirty")
+                        .orElse("unknown version");
+        String options = System.getenv(JAVA_OPTIONS);
+        return version + ", " + (options == null ? "default settings" : "JVM options " + options);
+    }
+
+    @Override
+    public Server start(Layout layout, Path directory) throws IOException, InterruptedException {
+        ProcessBuilder builder =
+                new ProcessBuilder(command(layout, directory)).directory(directory.toFile());
+        builder.environment()
+                .keySet()
+                .removeIf(key -> key.startsWith("CYXCLOUD_") && !key.equals(JAVA_OPTIONS));
+        ServerProcess process = new ServerProcess(name, builder, directory.resolve("output"));
+        try {
+            process.await(() -> process.output().contains("Ready in"));
+            Matcher endpoint = ENDPOINT.matcher(process.output());
+            if (!endpoint.find()) {
+                throw process.failure("did not print its endpoint");
+            }
+            RootCredentials root = RootCredentials.read(data(directory).resolve("credentials"));
+            return new Server(
+                    URI.create(endpoint.group(1)),
+                    AwsBasicCredentials.create(root.accessKey(), root.secret()),
+                    process);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            process.close();
+            throw e;
+        }
+    }
+
+    /** Kills one node in each of the first datacenters. */
+    @Override
+    public void killNodes(Path directory, int count) throws IOException {
+        for (int datacenter = 1; datacenter <= count; datacenter++) {
+            Path file = data(directory).resolve("run").resolve("dc" + datacenter + "-n2.pid");
+            long pid = Long.parseLong(Files.readString(file).strip());
+            if (!ProcessHandle.of(pid).map(ProcessHandle::destroyForcibly).orElse(false)) {
+                throw new IOException("could not kill process " + pid + " from " + file);
+            }
+        }
+    }
+
+    private List<String> command(Layout layout, Path directory) {
+        List<String> command = new ArrayList<>(List.of(home.resolve(LAUNCHER).toString(), "dev"));
+        command.addAll(List.of("--data", data(directory).toString(), "--no-restart"));
+        PORTS.forEach(port -> command.addAll(List.of("--set", port + "=0")));
+        if (layout == Layout.PROCESSES) {
+            command.addAll(List.of("--processes", "--set", "net.transport=tcp"));
+        }
+        return command;
+    }
+
+    private static Path data(Path directory) {
+        return directory.resolve("data");
+    }
+}

@@ -1,0 +1,125 @@
+package io.cyxcloud.perf.compare;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+
+/**
+ * An installed MinIO server, configured to do the same work as CyxCloud: 10+4 erasure coding on 14
+ * directories, and encryption of every object. It syncs before it responds by default.
+ *
+ * @param program the absolute path of the executable
+ */
+record Minio(Path program) implements Product {
+    private static final String USER = "bench";
+    private static final int HEALTH_TIMEOUT_MS = 2_000;
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /** Looks for {@code minio} in a search path such as the value of {@code PATH}. */
+    static Optional<Path> find(String searchPath) {
+        return Stream.of(searchPath.split(File.pathSeparator, -1))
+                .filter(directory -> !directory.isEmpty())
+                .map(directory -> Path.of(directory, "minio"))
+                .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+                .findFirst();
+    }
+
+    @Override
+    public String name() {
+        return "MinIO";
+    }
+
+    @Override
+    public String description() throws InterruptedException {
+        String version =
+                ServerProcess.firstLineOf(program.toString(), "--version")
+                        .map(line -> line.replaceAll("^.* version | \\(.*$", ""))
+                        .orElse("unknown version");
+        return version + ", 14 directories, 10+4, encryption";
+    }
+
+    @Override
+    public Server start(Layout layout, Path directory) throws IOException, InterruptedException {
+        if (layout != Layout.ONE_PROCESS) {
+            throw new IllegalArgumentException("MinIO runs in one process");
+        }
+        String address = "127.0.0.1:" + freePort();
+        String secret = randomKey();
+        ProcessBuilder builder =
+                new ProcessBuilder(
+                                program.toString(),
+                                "server",
+                                "--address",
+                                address,
+                                "--certs-dir",
+                                "certs",
+                                directory.resolve("drive{1...14}").toString())
+                        .directory(directory.toFile());
+        Map<String, String> environment = builder.environment();
+        environment.keySet().removeIf(key -> key.startsWith("MINIO_"));
+        environment.put("MINIO_ROOT_USER", USER);
+        environment.put("MINIO_ROOT_PASSWORD", secret);
+        environment.put("MINIO_CI_CD", "on"); // accepts directories on the root disk
+        environment.put("MINIO_STORAGE_CLASS_STANDARD", "EC:4");
+        environment.put("MINIO_KMS_SECRET_KEY", "bench:" + randomKey());
+        environment.put("MINIO_KMS_AUTO_ENCRYPTION", "on");
+        environment.put("MINIO_UPDATE", "off");
+        environment.put("MINIO_BROWSER", "off"); // its console would listen on every interface
+        URI endpoint = URI.create("http://" + address);
+        ServerProcess process = new ServerProcess(name(), builder, directory.resolve("output"));
+        try {
+            process.await(() -> isHealthy(endpoint));
+            return new Server(endpoint, AwsBasicCredentials.create(USER, secret), process);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            process.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public void killNodes(Path directory, int count) {
+        throw new IllegalArgumentException("MinIO runs in one process");
+    }
+
+    private static boolean isHealthy(URI endpoint) throws IOException {
+        HttpURLConnection connection =
+                (HttpURLConnection)
+                        endpoint.resolve("/minio/health/cluster")
+                                .toURL()
+                                .openConnection(Proxy.NO_PROXY);
+        connection.setConnectTimeout(HEALTH_TIMEOUT_MS);
+        connection.setReadTimeout(HEALTH_TIMEOUT_MS);
+        try {
+            return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
+        } catch (IOException notListening) {
+            return false;
+        } finally {
+            connection.disconnect();
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
+    /** Returns 256 random bits in Base64. */
+    private static String randomKey() {
+        byte[] key = new byte[32];
+        RANDOM.nextBytes(key);
+        return Base64.getEncoder().encodeToString(key);
+    }
+}

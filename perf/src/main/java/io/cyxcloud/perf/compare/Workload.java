@@ -1,0 +1,169 @@
+package io.cyxcloud.perf.compare;
+
+import java.util.List;
+import java.util.OptionalDouble;
+
+/**
+ * One row of a comparison.
+ *
+ * @param name identifies the workload in options and reports
+ * @param objectBytes the size of each object
+ * @param requestBytes the bytes that each request transfers; less than an object for ranged reads
+ * @param concurrency the number of requests in flight
+ * @param nodesDown the number of storage nodes that are killed beforehand
+ * @param target the highest acceptable median ratio, if there is one for this peer
+ */
+record Workload(
+        String name,
+        Verb verb,
+        int objectBytes,
+        int requestBytes,
+        int concurrency,
+        Layout layout,
+        int nodesDown,
+        Metric metric,
+        OptionalDouble target) {
+    private static final int KIB = 1 << 10;
+    private static final int MIB = 1 << 20;
+    private static final int GIB = 1 << 30;
+    private static final int CONCURRENCY = 8;
+
+    /** Larger objects run the same code, but one request could outlast the warm-up. */
+    private static final int WARMUP_OBJECT_BYTES_MAX = 16 * MIB;
+
+    enum Verb {
+        PUT,
+        GET
+    }
+
+    /** The quantity whose ratio has a target. A lower ratio is always better. */
+    enum Metric {
+        /** The subject's CPU time per request, divided by the peer's. */
+        CPU("CPU time"),
+        /** The peer's throughput, divided by the subject's. */
+        TIME("elapsed time"),
+        /** The latency of the subject's first request after a start, divided by its warm p50. */
+        FIRST("first to warm");
+
+        private final String label;
+
+        Metric(String label) {
+            this.label = label;
+        }
+
+        String label() {
+            return label;
+        }
+    }
+
+    /**
+     * The workloads to compare with MinIO, in running order. The smallest PUT is last, so that the
+     * packing of its objects a minute later is charged to it.
+     */
+    static final List<Workload> AGAINST_MINIO =
+            List.of(
+                    of("put-16mib", Verb.PUT, 16 * MIB).expect(Metric.CPU, 1.75),
+                    of("get-16mib", Verb.GET, 16 * MIB).expect(Metric.CPU, 1.25),
+                    of("put-1mib", Verb.PUT, MIB).expect(Metric.CPU, 0.75),
+                    of("get-1mib", Verb.GET, MIB).expect(Metric.CPU, 1.0),
+                    of("put-64kib", Verb.PUT, 64 * KIB).expect(Metric.CPU, 0.33),
+                    of("get-64kib", Verb.GET, 64 * KIB).expect(Metric.CPU, 0.6),
+                    of("get-4kib", Verb.GET, 4 * KIB).expect(Metric.CPU, 0.35),
+                    of("put-4kib", Verb.PUT, 4 * KIB).expect(Metric.CPU, 0.15));
+
+    /**
+     * The workloads to compare with another checkout, in running order. The targets for TCP refer
+     * to commit a6af9d04. Killed nodes stay down, so that workload is last.
+     */
+    static final List<Workload> AGAINST_BASELINE =
+            List.of(
+                    of("put-16mib-first", Verb.PUT, 16 * MIB).inFlight(1).expect(Metric.FIRST, 3),
+                    of("put-1gib", Verb.PUT, GIB).inFlight(1).expect(Metric.TIME, 1),
+                    of("get-1gib", Verb.GET, GIB).inFlight(1).expect(Metric.TIME, 1),
+                    of("get-64kib-range", Verb.GET, 16 * MIB)
+                            .range(64 * KIB)
+                            .expect(Metric.TIME, 1),
+                    of("put-1mib-x256", Verb.PUT, MIB).inFlight(256).expect(Metric.TIME, 1),
+                    of("get-1mib-x256", Verb.GET, MIB).inFlight(256).expect(Metric.TIME, 1),
+                    of("put-16mib-tcp", Verb.PUT, 16 * MIB).overTcp(0).expect(Metric.CPU, 1 / 3.0),
+                    of("get-16mib-tcp", Verb.GET, 16 * MIB).overTcp(0).expect(Metric.CPU, 1 / 3.0),
+                    of("get-16mib-degraded", Verb.GET, 16 * MIB).overTcp(2).expect(Metric.TIME, 1));
+
+    /** Returns a workload of whole objects with 8 in flight, one process and no target. */
+    static Workload of(String name, Verb verb, int sizeBytes) {
+        return new Workload(
+                name,
+                verb,
+                sizeBytes,
+                sizeBytes,
+                CONCURRENCY,
+                Layout.ONE_PROCESS,
+                0,
+                Metric.CPU,
+                OptionalDouble.empty());
+    }
+
+    Workload expect(Metric measured, double ratioMax) {
+        return new Workload(
+                name,
+                verb,
+                objectBytes,
+                requestBytes,
+                concurrency,
+                layout,
+                nodesDown,
+                measured,
+                OptionalDouble.of(ratioMax));
+    }
+
+    Workload withoutTarget() {
+        return new Workload(
+                name,
+                verb,
+                objectBytes,
+                requestBytes,
+                concurrency,
+                layout,
+                nodesDown,
+                metric,
+                OptionalDouble.empty());
+    }
+
+    Workload inFlight(int count) {
+        return new Workload(
+                name, verb, objectBytes, requestBytes, count, layout, nodesDown, metric, target);
+    }
+
+    Workload range(int lengthBytes) {
+        return new Workload(
+                name,
+                verb,
+                objectBytes,
+                lengthBytes,
+                concurrency,
+                layout,
+                nodesDown,
+                metric,
+                target);
+    }
+
+    Workload overTcp(int killedCount) {
+        return new Workload(
+                name,
+                verb,
+                objectBytes,
+                requestBytes,
+                concurrency,
+                Layout.PROCESSES,
+                killedCount,
+                metric,
+                target);
+    }
+
+    /** Returns the requests that warm a server up for this workload. */
+    Workload forWarmup() {
+        return of(name, verb, Math.min(objectBytes, WARMUP_OBJECT_BYTES_MAX))
+                .range(Math.min(requestBytes, WARMUP_OBJECT_BYTES_MAX))
+                .inFlight(Math.min(concurrency, CONCURRENCY));
+    }
+}
