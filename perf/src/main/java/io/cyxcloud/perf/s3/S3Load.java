@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
@@ -20,6 +21,11 @@ import software.amazon.awssdk.auth.credentials.AwsCredentials;
 public final class S3Load {
     private static final String BUCKET = "bench";
     private static final int STORE_CONCURRENCY = 8;
+
+    /** A server that has just started may reject requests or time out under more. */
+    private static final int STORE_BYTES_IN_FLIGHT_MAX = 32 << 20;
+
+    private static final int SETUP_ATTEMPTS_MAX = 5;
     private static final long POLL_MS = 100;
 
     /** Long enough for 1 GiB at 4 MB/s. */
@@ -56,6 +62,7 @@ public final class S3Load {
         load.runAll(
                 "create the bucket",
                 1,
+                1,
                 (session, _) -> {
                     var _ = session.createBucket();
                     return false;
@@ -87,6 +94,7 @@ public final class S3Load {
         }
         runAll(
                 "store the objects to read",
+                Math.clamp(STORE_BYTES_IN_FLIGHT_MAX / payload.sizeBytes(), 1, STORE_CONCURRENCY),
                 count,
                 (session, index) -> {
                     session.put(
@@ -128,13 +136,36 @@ public final class S3Load {
                 });
     }
 
-    private void runAll(String purpose, int count, BenchWorkerPool.Operation operation)
+    /** Runs unmeasured operations that must all succeed, and retries those that fail. */
+    private void runAll(
+            String purpose, int concurrency, int count, BenchWorkerPool.Operation operation)
             throws IOException, InterruptedException {
         Duration timeout = Duration.ofNanos(REQUEST_NS_MAX);
-        Burst burst = run(Math.min(count, STORE_CONCURRENCY), timeout, count, operation);
+        Burst burst =
+                run(
+                        concurrency,
+                        timeout,
+                        count,
+                        (session, number) -> retry(operation, session, number));
         if (burst.count() < count) {
             Object reason = burst.errors().isEmpty() ? "timeout" : burst.errors();
             throw new IOException("could not " + purpose + " at " + endpoint + ": " + reason);
+        }
+    }
+
+    private static boolean retry(
+            BenchWorkerPool.Operation operation, S3Session session, long number)
+            throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return operation.run(session, number);
+            } catch (IOException e) {
+                if (attempt == SETUP_ATTEMPTS_MAX) {
+                    throw e;
+                }
+                session.reset();
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS) * attempt);
+            }
         }
     }
 
