@@ -23,6 +23,7 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.Holder;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -46,6 +47,7 @@ public final class RocksIndex implements ShardIndex {
     private static final Logger LOG = LoggerFactory.getLogger(RocksIndex.class);
     private static final long MEMTABLE_BYTES = 2L << 20;
     private static final int MEMTABLE_COUNT = 2;
+    private static final double MEMTABLE_BLOOM_RATIO = 0.02;
     private static final long CACHE_BYTES = 1L << 20;
     private static final long FILE_BYTES = 8L << 20;
     private static final int OPEN_FILES_MAX = 32;
@@ -67,6 +69,8 @@ public final class RocksIndex implements ShardIndex {
                         .setCreateIfMissing(!readOnly)
                         .setWriteBufferSize(MEMTABLE_BYTES)
                         .setMaxWriteBufferNumber(MEMTABLE_COUNT)
+                        .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO)
+                        .setMemtableWholeKeyFiltering(true)
                         .setTargetFileSizeBase(FILE_BYTES)
                         .setMaxOpenFiles(OPEN_FILES_MAX)
                         .setKeepLogFileNum(2)
@@ -302,8 +306,15 @@ public final class RocksIndex implements ShardIndex {
     }
 
     private Optional<byte[]> value(byte[] key) {
+        // RocksDB's JNI layer handles a missing key in get() with a C++ exception, which costs more
+        // than the lookup. Every put looks up two missing keys.
+        Holder<byte[]> cached = new Holder<>();
+        if (!db.keyMayExist(key, cached)) {
+            return Optional.empty();
+        }
+        byte[] value = cached.getValue();
         try {
-            return Optional.ofNullable(db.get(key));
+            return Optional.ofNullable(value != null && value.length > 0 ? value : db.get(key));
         } catch (RocksDBException e) {
             throw new IndexException(e);
         }

@@ -22,6 +22,13 @@ public final class DiskMaintenance {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMaintenance.class);
     private static final double NANOS = 1e9;
 
+    /**
+     * Scrubbing starts after this fraction of its period. It verifies whole records on credit, so
+     * it would otherwise hash the first shard on every disk while the process is still cold.
+     */
+    private static final int SCRUB_DELAY_DIVISOR = 1_000;
+
+    private final long startedNanos = System.nanoTime();
     private final String name;
     private final DiskProbe probe;
     private final Compactor compactor;
@@ -133,6 +140,10 @@ public final class DiskMaintenance {
     }
 
     private void scrub() throws IOException {
+        if (System.nanoTime() - startedNanos
+                < config.scrubPeriod().toSeconds() * NANOS / SCRUB_DELAY_DIVISOR) {
+            return;
+        }
         double bytesPerSecond =
                 Math.min(
                         (double) config.scrubBytesPerSecond(),
