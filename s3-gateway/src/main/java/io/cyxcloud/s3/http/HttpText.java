@@ -10,7 +10,11 @@ final class HttpText {
 
     /** Reinterprets text that the HTTP decoder read as Latin-1 as UTF-8, if it is valid UTF-8. */
     static String decoded(String latin1) {
-        if (latin1.chars().allMatch(c -> c < 0x80)) {
+        int bits = 0;
+        for (int i = 0; i < latin1.length(); i++) {
+            bits |= latin1.charAt(i);
+        }
+        if (bits < 0x80) {
             return latin1;
         }
         byte[] raw = latin1.getBytes(StandardCharsets.ISO_8859_1);

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes a request body from the event loop to the handler thread with credit-based flow control.
  * The event loop delivers one buffer per credit, so at most {@link ServerLimits#BODY_BUFFERS_MAX}
- * are queued. No credits are granted, and no 100 Continue is sent, before the first read. Used by a
- * single reader thread.
+ * are queued. No 100 Continue is sent, and a large body gets no credits, before the first read.
+ * Used by a single reader thread.
  */
 final class VertxRequestBody implements RequestBody {
     private static final int CREDITS_AT_ONCE = ServerLimits.BODY_BUFFERS_MAX / 2;
@@ -67,6 +67,13 @@ final class VertxRequestBody implements RequestBody {
         request.handler(this::onBuffer);
         request.endHandler(_ -> onEnd(null));
         request.exceptionHandler(this::onEnd);
+        if (!expectsContinue
+                && lengthBytes > 0
+                && lengthBytes <= ServerLimits.BODY_BUFFER_BYTES_MAX) {
+            // A small body arrives with its head. Asking for it later would cost two thread hops.
+            started = true;
+            request.fetch(ServerLimits.BODY_BUFFERS_MAX);
+        }
     }
 
     private static long contentLength(HttpServerRequest request) {

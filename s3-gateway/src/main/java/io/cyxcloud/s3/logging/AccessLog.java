@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends a record of each request to {@code cyx.access-log} on a background thread, so requests
@@ -26,16 +28,18 @@ public final class AccessLog implements RequestListener, AutoCloseable {
      * unavailable.
      */
     public static final EventLog.Limits LIMITS =
-            new EventLog.Limits(200, 8L << 20, Duration.ofSeconds(5), Duration.ofMinutes(2));
+            new EventLog.Limits(500, 8L << 20, Duration.ofSeconds(5), Duration.ofMinutes(2));
 
     private static final Duration CLOSE_MAX = Duration.ofSeconds(3);
-    private static final long POLL_MS = 100;
+
+    /** The queue is drained at this interval, so that a request never has to wake the writer. */
+    private static final long DRAIN_INTERVAL_MS = 100;
 
     private final BlockingQueue<AccessRecord> queue = new ArrayBlockingQueue<>(QUEUED_MAX);
     private final Function<AccessRecord, CompletableFuture<?>> append;
     private final LongAdder lost = new LongAdder();
     private final Thread writer;
-    private volatile boolean closed;
+    private final CountDownLatch closed = new CountDownLatch(1);
 
     /** Starts an access log. Does not take ownership of the event log. */
     public static AccessLog of(EventLog log) {
@@ -73,7 +77,7 @@ public final class AccessLog implements RequestListener, AutoCloseable {
     /** Appends the queued records, waiting a few seconds at most. */
     @Override
     public void close() {
-        closed = true;
+        closed.countDown();
         try {
             if (!writer.join(CLOSE_MAX)) {
                 writer.interrupt();
@@ -86,9 +90,9 @@ public final class AccessLog implements RequestListener, AutoCloseable {
 
     private void run() {
         try {
-            while (!closed || !queue.isEmpty()) {
-                AccessRecord next = queue.poll(POLL_MS, TimeUnit.MILLISECONDS);
-                if (next != null) {
+            for (boolean last = false; !last; ) {
+                last = closed.await(DRAIN_INTERVAL_MS, TimeUnit.MILLISECONDS);
+                for (AccessRecord next = take(); next != null; next = take()) {
                     var _ =
                             append.apply(next)
                                     .whenComplete((_, failure) -> {
@@ -101,5 +105,10 @@ public final class AccessLog implements RequestListener, AutoCloseable {
         } catch (InterruptedException e) {
             lost.add(queue.size());
         }
+    }
+
+    /** Returns the next record without waiting, or null. */
+    private @Nullable AccessRecord take() throws InterruptedException {
+        return queue.poll(0, TimeUnit.MILLISECONDS);
     }
 }

@@ -1,11 +1,9 @@
 package io.cyxcloud.s3.auth.core;
 
 import io.cyxcloud.s3.protocol.core.Hashes;
-import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.UriCodec;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * Builds SigV4's canonical request with S3's rules: the path is encoded once and not normalized.
@@ -25,10 +23,15 @@ public final class CanonicalRequest {
      * @param signedHeaders lower-case names, sorted
      */
     public static String of(RequestHead head, List<String> signedHeaders, String payloadHash) {
-        String headers =
-                signedHeaders.stream()
-                        .map(name -> name + ":" + value(head.headers(), name) + "\n")
-                        .collect(Collectors.joining());
+        StringBuilder headers = new StringBuilder();
+        for (String name : signedHeaders) {
+            headers.append(name).append(':');
+            List<String> values = head.headers().all(name);
+            for (int i = 0; i < values.size(); i++) {
+                appendCollapsed(values.get(i), i == 0 ? headers : headers.append(','));
+            }
+            headers.append('\n');
+        }
         return String.join(
                 "\n",
                 head.method(),
@@ -45,18 +48,17 @@ public final class CanonicalRequest {
                 "\n", SigV4.ALGORITHM, amzDate, scope.text(), Hashes.sha256Hex(canonical));
     }
 
-    private static String value(Headers headers, String name) {
-        return headers.all(name).stream()
-                .map(CanonicalRequest::collapseWhitespace)
-                .collect(Collectors.joining(","));
-    }
-
-    /** Trims the value and collapses each run of white space to one space. */
-    private static String collapseWhitespace(String value) {
-        StringBuilder out = new StringBuilder(value.length());
-        for (String word : value.strip().split("[ \t]+", -1)) {
-            out.append(out.isEmpty() ? "" : " ").append(word);
+    /** Appends the trimmed value, with each run of spaces and tabs collapsed to one space. */
+    private static void appendCollapsed(String value, StringBuilder out) {
+        String trimmed = value.strip();
+        boolean afterBlank = false;
+        for (int i = 0; i < trimmed.length(); i++) {
+            char c = trimmed.charAt(i);
+            boolean blank = c == ' ' || c == '\t';
+            if (!blank || !afterBlank) {
+                out.append(blank ? ' ' : c);
+            }
+            afterBlank = blank;
         }
-        return out.toString();
     }
 }

@@ -9,16 +9,15 @@ import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Error;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies AWS Signature Version 4, in the Authorization header and in presigned URLs.
- *
- * @param regions the regions that a credential scope may name
+ * Verifies AWS Signature Version 4, in the Authorization header and in presigned URLs. Thread-safe.
  */
-public record SigV4(Regions regions) {
+public final class SigV4 {
     public static final String ALGORITHM = "AWS4-HMAC-SHA256";
 
     /** Maximum clock skew of a client, in either direction. */
@@ -35,6 +34,14 @@ public record SigV4(Regions regions) {
     private static final Set<String> FORM_SERVICES = Set.of("iam", "sts");
 
     private static final String CONTENT_SHA256 = "x-amz-content-sha256";
+
+    private final Regions regions;
+    private final SigningKeys keys = new SigningKeys();
+
+    /** Creates a verifier that accepts credential scopes in these regions. */
+    public SigV4(Regions regions) {
+        this.regions = regions;
+    }
 
     /**
      * A request with a valid signature.
@@ -111,7 +118,7 @@ public record SigV4(Regions regions) {
         Credential credential = credential(head, claim, credentials, nowMs);
         String payloadHash = payloadHash(head, presigned);
         PayloadMode payload = PayloadMode.parse(payloadHash);
-        SigningKey key = claim.scope().key(credential.secretKey());
+        SigningKey key = keys.of(credential, claim.scope());
         checkSignature(head, claim, payloadHash, amzDate, key);
         return new Verified(credential, payload, key, claim.scope(), amzDate, claim.signature());
     }
@@ -296,13 +303,14 @@ public record SigV4(Regions regions) {
 
     /** Requires that Host and all x-amz-* and x-cyx-* headers are signed. */
     private static void checkSignedHeaders(Headers headers, SignatureClaim claim) {
-        List<String> missing =
-                headers.names().stream()
-                        .filter(SigV4::mustBeSigned)
-                        // this header's value is part of the canonical request anyway
-                        .filter(name -> !(claim.presigned() && name.equals(CONTENT_SHA256)))
-                        .filter(name -> !claim.signedHeaders().contains(name))
-                        .toList();
+        List<String> missing = new ArrayList<>();
+        for (String name : headers.names()) {
+            // this header's value is part of the canonical request anyway
+            boolean isPayloadHash = claim.presigned() && name.equals(CONTENT_SHA256);
+            if (mustBeSigned(name) && !isPayloadHash && !claim.signedHeaders().contains(name)) {
+                missing.add(name);
+            }
+        }
         if (!missing.isEmpty()) {
             throw S3Error.ACCESS_DENIED
                     .failure("There were headers present in the request which were not signed")

@@ -119,6 +119,8 @@ record SignatureClaim(
     }
 
     private static List<String> names(String signedHeaders) {
-        return Arrays.stream(signedHeaders.split(";", -1)).sorted().toList();
+        String[] names = signedHeaders.split(";", -1);
+        Arrays.sort(names);
+        return List.of(names);
     }
 }

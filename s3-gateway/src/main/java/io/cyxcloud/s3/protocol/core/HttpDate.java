@@ -2,6 +2,7 @@ package io.cyxcloud.s3.protocol.core;
 
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
@@ -29,10 +30,30 @@ public final class HttpDate {
     private static final List<DateTimeFormatter> READ =
             List.of(IMF, DateTimeFormatter.RFC_1123_DATE_TIME, RFC850, ASCTIME);
 
+    private static final String DAYS = "MonTueWedThuFriSatSun";
+    private static final String MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";
+    private static final int IMF_CHARS = 29;
+
     private HttpDate() {}
 
     public static String format(long atMs) {
-        return IMF.format(Instant.ofEpochMilli(atMs));
+        OffsetDateTime time = Instant.ofEpochMilli(atMs).atOffset(ZoneOffset.UTC);
+        if (time.getYear() < 1000 || time.getYear() > 9999) {
+            return IMF.format(time);
+        }
+        // Most responses have two dates, and the formatter's lookup of names is slow.
+        int day = 3 * (time.getDayOfWeek().getValue() - 1);
+        int month = 3 * (time.getMonthValue() - 1);
+        StringBuilder out = new StringBuilder(IMF_CHARS).append(DAYS, day, day + 3).append(", ");
+        twoDigits(time.getDayOfMonth(), out).append(' ').append(MONTHS, month, month + 3);
+        out.append(' ').append(time.getYear()).append(' ');
+        twoDigits(time.getHour(), out).append(':');
+        twoDigits(time.getMinute(), out).append(':');
+        return twoDigits(time.getSecond(), out).append(" GMT").toString();
+    }
+
+    private static StringBuilder twoDigits(int value, StringBuilder out) {
+        return out.append((char) ('0' + value / 10)).append((char) ('0' + value % 10));
     }
 
     /** Returns the time in Unix ms, or null if the text is not an HTTP date. */

@@ -43,11 +43,18 @@ final class WeightedDraw {
      * the maximums if that is smaller.
      */
     static Map<String, Integer> draw(List<Share> shares, ChunkId chunk, int count) {
-        int countMax = shares.stream().mapToInt(Share::countMax).sum();
-        double[] expected = expected(shares, Math.min(count, countMax));
         Map<String, Integer> counts = new LinkedHashMap<>();
+        int countMax = 0;
+        for (Share share : shares) {
+            counts.put(share.name(), share.countMax());
+            countMax += share.countMax();
+        }
+        if (count >= countMax) {
+            return counts;
+        }
+        double[] expected = expected(shares, count);
         List<Candidate> candidates = new ArrayList<>();
-        int remaining = Math.min(count, countMax);
+        int remaining = count;
         for (int i = 0; i < expected.length; i++) {
             int integerPart = (int) Math.floor(expected[i] + ROUNDING);
             double fraction = expected[i] - integerPart;
@@ -96,7 +103,11 @@ final class WeightedDraw {
     }
 
     private static double sum(List<Share> shares, double scale) {
-        return shares.stream().mapToDouble(share -> clampedCount(share, scale, shares)).sum();
+        double sum = 0;
+        for (Share share : shares) {
+            sum += clampedCount(share, scale, shares);
+        }
+        return sum;
     }
 
     private static double clampedCount(Share share, double scale, List<Share> shares) {
