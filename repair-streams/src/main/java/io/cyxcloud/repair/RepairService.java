@@ -49,6 +49,10 @@ public final class RepairService implements AutoCloseable {
     private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
     private static final String REPORTER = "repair";
     private static final int COMMIT_INTERVAL_MS = 100;
+
+    /** Records end a poll at once, so an idle thread need only wake up for the processor's tick. */
+    private static final int POLL_MS = 250;
+
     private static final int TRANSACTION_TIMEOUT_MS = 10_000;
 
     /** Time after which other processes take over from an unresponsive one. */
@@ -143,6 +147,7 @@ public final class RepairService implements AutoCloseable {
         p.put(StreamsConfig.STATE_DIR_CONFIG, config.stateDir().toString());
         p.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, config.streamThreads());
         p.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, COMMIT_INTERVAL_MS);
+        p.put(StreamsConfig.POLL_MS_CONFIG, POLL_MS);
         p.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, 0);
         p.put(StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, SmallRocksDb.class);
         p.put(StreamsConfig.BUFFERED_RECORDS_PER_PARTITION_CONFIG, RECORDS_BUFFERED_PER_PARTITION);

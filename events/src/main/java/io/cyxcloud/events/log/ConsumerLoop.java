@@ -12,6 +12,7 @@ import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -144,6 +145,7 @@ public final class ConsumerLoop implements AutoCloseable {
         private final Consumer<byte[], byte[]> consumer = consumers.get();
         private Handler handler = _ -> {};
         private long memberNs = nanoTime.getAsLong();
+        private List<Metric> heartbeats = List.of();
         private long heartbeatCount;
 
         void run() throws IOException, InterruptedException {
@@ -182,9 +184,18 @@ public final class ConsumerLoop implements AutoCloseable {
         /** Returns whether the coordinator responded to a heartbeat since the last call. */
         private boolean heartbeatCompleted() {
             long before = heartbeatCount;
+            if (heartbeats.isEmpty()) {
+                heartbeats =
+                        List.copyOf(
+                                consumer.metrics().values().stream()
+                                        .filter(metric ->
+                                                metric.metricName()
+                                                        .name()
+                                                        .equals("heartbeat-total"))
+                                        .toList());
+            }
             heartbeatCount =
-                    consumer.metrics().values().stream()
-                            .filter(metric -> metric.metricName().name().equals("heartbeat-total"))
+                    heartbeats.stream()
                             .mapToLong(metric -> ((Number) metric.metricValue()).longValue())
                             .sum();
             return heartbeatCount != before;

@@ -24,6 +24,11 @@ public interface HeldChunks {
     /** Returns the chunk's location, or empty if the chunk is no longer referenced. */
     Optional<ChunkLocation> locate(ChunkId chunk);
 
+    /** Like {@link #locate}, but may miss recent changes, and so does not wait for the log. */
+    default Optional<ChunkLocation> locateStale(ChunkId chunk) {
+        return locate(chunk);
+    }
+
     /** Returns an implementation that queries the metadata service. */
     static HeldChunks of(Metadata metadata) {
         return new HeldChunks() {
@@ -41,6 +46,12 @@ public interface HeldChunks {
             @Override
             public Optional<ChunkLocation> locate(ChunkId chunk) {
                 return metadata.chunks(chunk.stream(), chunk.index(), 1).stream().findFirst();
+            }
+
+            @Override
+            public Optional<ChunkLocation> locateStale(ChunkId chunk) {
+                return metadata.staleOk().chunks(chunk.stream(), chunk.index(), 1).stream()
+                        .findFirst();
             }
         };
     }

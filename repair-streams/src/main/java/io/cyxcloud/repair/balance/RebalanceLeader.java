@@ -36,13 +36,17 @@ import org.slf4j.LoggerFactory;
 public final class RebalanceLeader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RebalanceLeader.class);
     private static final String GROUP = "cyx-rebalance";
-    private static final Duration POLL_MAX = Duration.ofMillis(100);
     private static final Duration BACKOFF = Duration.ofSeconds(5);
 
     /**
      * Short steps keep batches small: readers notice twenty moves that start together, but not two.
      */
     private static final long STEP_MS = 200;
+
+    /**
+     * The step interval while there is nothing to move, which only paces the scan for violations.
+     */
+    private static final long IDLE_STEP_MS = 1_000;
 
     private final RecordDecoder<Heartbeat> decoder = RecordDecoder.lenient(Topics.HEARTBEATS);
     private final Rebalancer rebalancer;
@@ -79,6 +83,10 @@ public final class RebalanceLeader implements AutoCloseable {
                         .join();
     }
 
+    private long stepMs() {
+        return rebalancer.isIdle() ? IDLE_STEP_MS : STEP_MS;
+    }
+
     private final class Candidate implements ConsumerLoop.Handler {
         private final Consumer<?, ?> consumer;
         private boolean isLeader;
@@ -91,7 +99,7 @@ public final class RebalanceLeader implements AutoCloseable {
 
         @Override
         public Duration pollTimeout() {
-            return POLL_MAX;
+            return Duration.ofMillis(stepMs());
         }
 
         /** Stays the leader after a failed step, because a later scan finds the missed moves. */
@@ -106,7 +114,7 @@ public final class RebalanceLeader implements AutoCloseable {
                 } else if (!isLeader) {
                     rebalancer.takeOver(recentMoves(nowMs), nowMs);
                     isLeader = true;
-                } else if (Math.abs(nowMs - lastStepMs) >= STEP_MS) {
+                } else if (Math.abs(nowMs - lastStepMs) >= stepMs()) {
                     lastStepMs = nowMs;
                     rebalancer.step(nowMs);
                 }

@@ -15,6 +15,7 @@ import io.cyxcloud.repair.core.balance.ClusterBalance;
 import io.cyxcloud.repair.core.balance.InFlightMoves;
 import io.cyxcloud.repair.core.balance.MoveRateLimiter;
 import io.cyxcloud.repair.core.balance.RebalanceDecider;
+import io.cyxcloud.repair.core.balance.RebalanceDecision;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Move;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Stay;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.StayReason;
@@ -32,16 +33,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Orders shard moves, in five steps per second. While the cluster is skewed it scans the chunks of
- * the fullest nodes, and it also scans all nodes cyclically for placement rule violations. The
- * repair pipeline executes the moves. Nothing is ordered until every writable node has reported its
- * usage. Blocking; used by one thread of one process.
+ * Orders shard moves in small steps. While the cluster is skewed it scans the chunks of the fullest
+ * nodes, and it also scans all nodes cyclically for placement rule violations. The repair pipeline
+ * executes the moves. Nothing is ordered until every writable node has reported its usage.
+ * Blocking; used by one thread of one process.
  */
 final class Rebalancer {
     /** Per source node and step. At 400 KiB per shard this is over ten times the rate limit. */
     private static final int CHUNKS_PER_SOURCE_MAX = 20;
 
-    /** Chunks checked for rule violations per step, which is a million chunks in 90 minutes. */
+    /**
+     * Chunks checked for rule violations per step. A million chunks take 7 hours while there is
+     * nothing to move, and 90 minutes otherwise.
+     */
     private static final int RULE_SCAN_CHUNKS_MAX = 40;
 
     /** Move orders of a previous leader that one step checks. */
@@ -136,6 +140,11 @@ final class Rebalancer {
         nextRuleScanMs.clear();
         productiveSources.clear();
         skewed = false;
+    }
+
+    /** Returns whether the nodes are balanced and no move is in flight. */
+    boolean isIdle() {
+        return !skewed && moves.count() == 0 && inheritedOrders.isEmpty();
     }
 
     void step(long nowMs) {
@@ -249,12 +258,14 @@ final class Rebalancer {
             return false;
         }
         Optional<ChunkLocation> location =
-                moves.contains(chunk) ? Optional.empty() : chunks.locate(chunk);
+                moves.contains(chunk) ? Optional.empty() : chunks.locateStale(chunk);
+        if (location.isPresent() && decide(location.get()) instanceof Move) {
+            location = chunks.locate(chunk); // Only the current location justifies a move.
+        }
         if (location.isEmpty()) {
             return true;
         }
-        return switch (RebalanceDecider.decide(
-                location.get(), cluster, balance, rateLimiter, limits, skewed)) {
+        return switch (decide(location.get())) {
             case Stay(StayReason why) -> {
                 lastUnsettledMs = why == StayReason.UNSETTLED ? nowMs : lastUnsettledMs;
                 yield why != StayReason.BUDGET;
@@ -264,6 +275,10 @@ final class Rebalancer {
                 yield true;
             }
         };
+    }
+
+    private RebalanceDecision decide(ChunkLocation chunk) {
+        return RebalanceDecider.decide(chunk, cluster, balance, rateLimiter, limits, skewed);
     }
 
     private void order(ChunkLocation chunk, Move move, long nowMs) {

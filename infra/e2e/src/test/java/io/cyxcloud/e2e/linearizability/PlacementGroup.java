@@ -3,6 +3,7 @@ package io.cyxcloud.e2e.linearizability;
 import io.cyxcloud.cli.dev.DevCluster;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.placement.server.PlacementService;
+import io.cyxcloud.server.config.sections.PlacementSection;
 import io.cyxcloud.server.roles.RoleKind;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +33,8 @@ final class PlacementGroup implements AutoCloseable {
         this.waitMax = waitMax;
         brokers = cluster.names(RoleKind.BROKER);
         threadsEach =
-                cluster.configuration(RoleKind.PLACEMENT.command()).load().placement().threads();
+                PlacementSection.threads(
+                        cluster.configuration(RoleKind.PLACEMENT.command()).load());
         admin =
                 Admin.create(
                         KafkaAccess.of(cluster.ports().bootstrapServers())

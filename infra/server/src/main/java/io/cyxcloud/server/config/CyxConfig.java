@@ -184,11 +184,9 @@ public record CyxConfig(
                     @Default("1")
                     @Range(min = 0, max = 2)
                     int standbys,
-            @Doc(
-                            "Kafka Streams threads; ideally one per object and chunk partition that"
-                                    + " this instance owns")
-                    @Default("8")
-                    @Range(min = 1, max = 32)
+            @Doc("Kafka Streams threads; 0: half the number of cores, from 1 to 8")
+                    @Default("0")
+                    @Range(min = 0, max = 32)
                     int threads,
             @Doc(
                             "off-heap memory for the state stores, at least 48MiB; 0: 1/32 of the"

@@ -23,12 +23,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the cluster status every two seconds on its own thread, and keeps the latest status and one
- * hour of samples. If a poll fails, the failure is the status until the next poll. Thread-safe.
+ * Polls the cluster status on its own thread, and keeps the latest status and one hour of samples.
+ * It polls every two seconds while the status is being read, and otherwise only as often as the
+ * metrics and plots need. If a poll fails, the failure is the status until the next poll.
+ * Thread-safe.
  */
 public final class StatusPoller implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StatusPoller.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration UNWATCHED_POLL_INTERVAL = Duration.ofSeconds(10);
     private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
@@ -37,6 +40,7 @@ public final class StatusPoller implements AutoCloseable {
     private final SampleHistory history = new SampleHistory();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
+    private volatile boolean watched = true;
     private volatile ObjectNode status =
             StatusJson.of(
                     HealthVerdict.unreachable("the console is waiting for its first status poll"));
@@ -54,6 +58,7 @@ public final class StatusPoller implements AutoCloseable {
 
     /** Returns the latest status. Callers must not modify it. */
     public ObjectNode status() {
+        watched = true;
         return status;
     }
 
@@ -112,7 +117,16 @@ public final class StatusPoller implements AutoCloseable {
 
     private boolean awaitCloseOrNextPoll() {
         try {
-            return closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            for (long i = UNWATCHED_POLL_INTERVAL.dividedBy(POLL_INTERVAL); i > 0; i--) {
+                if (closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                    return true;
+                }
+                if (watched) {
+                    watched = false;
+                    break;
+                }
+            }
+            return false;
         } catch (InterruptedException e) {
             return true;
         }

@@ -84,7 +84,7 @@ final class PlacementRole {
                     config.placement().rack(),
                     config.placement().sessionTimeout(),
                     config.kafka().replicationFactor(),
-                    config.placement().threads());
+                    PlacementSection.threads(config));
         } catch (IllegalArgumentException e) {
             throw new OperatorException("placement: " + e.getMessage(), e);
         }

@@ -90,6 +90,8 @@ final class StreamsProperties {
                 StreamsConfig.producerPrefix("buffer.memory"),
                 UNSENT_BYTES_MAX / config.group().threads());
         p.put(StreamsConfig.producerPrefix("batch.size"), BATCH_BYTES);
+        // No record is visible before the commit, which flushes the producer.
+        p.put(StreamsConfig.producerPrefix("linger.ms"), 2 * COMMIT_INTERVAL_MS);
         p.put(StreamsConfig.producerPrefix("max.request.size"), Topics.RECORD_BYTES_MAX);
         p.put(StreamsConfig.consumerPrefix(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG), "earliest");
         p.put(StreamsConfig.GROUP_PROTOCOL_CONFIG, "classic");

@@ -6,6 +6,9 @@ import io.cyxcloud.server.error.OperatorException;
 
 /** Validates the {@code placement} configuration section. */
 public final class PlacementSection {
+    /** One thread for each object and chunk partition of a default cluster. */
+    private static final int DEFAULT_THREADS_MAX = 8;
+
     private PlacementSection() {}
 
     /**
@@ -24,5 +27,17 @@ public final class PlacementSection {
         } catch (IllegalArgumentException e) {
             throw new OperatorException("placement: " + e.getMessage(), e);
         }
+    }
+
+    /**
+     * Returns the number of stream threads. Each thread fetches and commits on its own, so threads
+     * that cannot run in parallel only multiply requests and syncs.
+     */
+    public static int threads(CyxConfig config) {
+        int configured = config.placement().threads();
+        return configured > 0
+                ? configured
+                : Math.clamp(
+                        Runtime.getRuntime().availableProcessors() / 2, 1, DEFAULT_THREADS_MAX);
     }
 }
