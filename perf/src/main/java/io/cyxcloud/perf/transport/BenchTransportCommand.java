@@ -5,7 +5,6 @@ import io.cyxcloud.server.config.ByteSize;
 import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.shardstore.client.Transport;
-import io.cyxcloud.shardstore.protocol.Frame;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.shardstore.server.ServerTransports;
@@ -125,8 +124,7 @@ public final class BenchTransportCommand implements Callable<Integer> {
     private TransportLoad shards(
             Transport transport, boolean puts, int sizeBytes, TlsFiles node, TlsFiles gateway)
             throws Exception {
-        ServerTransports listening =
-                new ServerTransports(true, datagramBytes, Frame.Hello.VERSION_CURRENT);
+        ServerTransports listening = new ServerTransports(true, datagramBytes);
         return new ShardLoad(transport, puts, sizeBytes, listening, node, gateway);
     }
 

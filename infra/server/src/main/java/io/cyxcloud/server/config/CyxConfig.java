@@ -427,8 +427,9 @@ public record CyxConfig(
     /** Settings for connections to storage nodes, which listen on the same port for TCP and UDP. */
     public record Net(
             @Doc(
-                            "transport to storage nodes. auto: TCP within a datacenter and QUIC"
-                                    + " between datacenters; quic falls back to tcp")
+                            "transport to storage nodes. auto: direct calls within a process, TCP"
+                                    + " within a datacenter and QUIC between datacenters;"
+                                    + " quic falls back to tcp")
                     @Default("auto")
                     Transport transport,
             @Doc("datacenter of this process; empty: infer locality from the round-trip time")

@@ -20,6 +20,7 @@ import io.cyxcloud.server.process.StartupWatch;
 import io.cyxcloud.server.trace.Traces;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.kafka.EventLogHeartbeats;
+import io.cyxcloud.shardstore.protocol.LocalNodes;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import java.io.IOException;
 import java.time.Duration;
@@ -46,6 +47,7 @@ public final class ProcessContext implements AutoCloseable {
     private final ProcessMonitor monitor;
     private final StartupWatch startup;
     private final CloseableStack opened = new CloseableStack();
+    private final LocalNodes localNodes = new LocalNodes();
     private @Nullable EventLog foregroundLog;
     private @Nullable EventLog backgroundLog;
     private @Nullable ClusterView cluster;
@@ -176,6 +178,11 @@ public final class ProcessContext implements AutoCloseable {
     public void roleFailed(String reason) {
         healthChecks().fail(reason);
         onRoleFailure.accept(reason);
+    }
+
+    /** Returns the storage nodes that run in this process. */
+    public LocalNodes localNodes() {
+        return localNodes;
     }
 
     public synchronized NetThreads netThreads() {

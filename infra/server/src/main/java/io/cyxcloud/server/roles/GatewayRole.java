@@ -41,6 +41,7 @@ import io.cyxcloud.server.process.LogSetup;
 import io.cyxcloud.server.process.StartupWatch;
 import io.cyxcloud.server.wiring.PlacedChunkDirectory;
 import io.cyxcloud.shardstore.client.ShardClient;
+import io.cyxcloud.shardstore.client.Transport;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -119,6 +120,9 @@ final class GatewayRole {
         ShardClient nodes = parts.add(NetSection.client(config, context));
         Metadata metadata = context.metadata(config);
         awaitMetadata(metadata, context.startup());
+        if (config.net().transport() != Transport.QUIC) { // Idle QUIC connections close in seconds.
+            parts.add(NetSection.connectAhead(nodes, context));
+        }
         BrokerDiskGate gate = parts.add(new BrokerDiskGate(config.kafka()));
         DataPath path =
                 new DataPath(

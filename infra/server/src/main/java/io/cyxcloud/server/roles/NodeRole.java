@@ -70,6 +70,7 @@ final class NodeRole {
                                     context.backgroundLog(),
                                     context.heartbeats(),
                                     context.netThreads(),
+                                    context.localNodes(),
                                     context.traces().ofNode(nodeConfig.id(), meters)));
             var _ = started.duplicateDetected().thenAccept(context::roleFailed);
             started.consumeCommands(context.kafka());

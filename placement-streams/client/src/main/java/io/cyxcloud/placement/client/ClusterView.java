@@ -9,6 +9,9 @@ import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.selection.core.Placement;
 import io.cyxcloud.placement.selection.core.PlacementChoice;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Tracks the cluster map. One thread tails the topic from the beginning and keeps the map with the
@@ -19,6 +22,7 @@ public final class ClusterView implements AutoCloseable {
 
     private final EventTail<ClusterMap> tail;
     private final Thread thread;
+    private final List<Consumer<ClusterMap>> watchers = new ArrayList<>();
     private volatile ClusterMap map = ClusterMap.EMPTY;
     private volatile Placement placement = Placement.over(ClusterMap.EMPTY);
 
@@ -35,6 +39,20 @@ public final class ClusterView implements AutoCloseable {
 
     public ClusterMap map() {
         return map;
+    }
+
+    /**
+     * Passes the current map and every later one to the watcher, until the result is closed. The
+     * watcher is called by one thread at a time and must not block or throw.
+     */
+    public synchronized AutoCloseable watch(Consumer<ClusterMap> watcher) {
+        watchers.add(watcher);
+        watcher.accept(map);
+        return () -> unwatch(watcher);
+    }
+
+    private synchronized void unwatch(Consumer<ClusterMap> watcher) {
+        watchers.remove(watcher);
     }
 
     public PlacementChoice choose(ChunkId chunk, StorageClass storageClass) {
@@ -55,6 +73,7 @@ public final class ClusterView implements AutoCloseable {
         if (read.epoch() > map.epoch()) {
             map = read;
             placement = Placement.over(read);
+            watchers.forEach(watcher -> watcher.accept(read));
         }
     }
 }

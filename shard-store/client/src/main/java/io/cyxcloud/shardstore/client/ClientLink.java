@@ -9,7 +9,11 @@ import io.cyxcloud.shardstore.protocol.PeerTls;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.netty.util.collection.LongObjectHashMap;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -19,15 +23,19 @@ import org.jspecify.annotations.Nullable;
  * to the channel's event loop.
  */
 final class ClientLink {
-    private static final int TRACE_VERSION_MIN = 3;
+    /** The node has long discarded an upload that was idle for this long. */
+    private static final long UPLOAD_IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(15);
 
     private final PeerIdentity expected;
     private final NodeConnection owner;
     private final ShardClientConfig config;
-    private final int versionMax;
     private final int quicRequestsMax;
     private final LinkChannel channel;
     private final LongObjectHashMap<Request<?>> inFlight = new LongObjectHashMap<>();
+
+    /** The time of the last piece of each open upload. */
+    private final Map<Long, Long> uploads = new HashMap<>();
+
     private int requestsMax;
     private int bytesMax;
     private int bodyBytesMax;
@@ -50,7 +58,6 @@ final class ClientLink {
         expected = new PeerIdentity(PeerRole.NODE, node.value());
         this.owner = owner;
         this.config = config;
-        this.versionMax = transport.versionMax();
         this.quicRequestsMax = transport.quicRequestsMax();
         this.channel = channel;
     }
@@ -77,7 +84,7 @@ final class ClientLink {
     }
 
     private Frame.Hello hello() {
-        return Frame.Hello.of(versionMax, config.requestsInFlightMax(), config.bytesInFlightMax());
+        return Frame.Hello.of(config.requestsInFlightMax(), config.bytesInFlightMax());
     }
 
     /** Handles a frame from any lane. The caller releases DATA buffers. */
@@ -176,25 +183,12 @@ final class ClientLink {
         if (request.lane != null) {
             request.lane.finish();
         }
-        if (isExhausted() && inFlight.isEmpty()) {
-            abort(
-                    new ShardException(
-                            ShardFailure.UNAVAILABLE, "connection reached its request limit"));
-        }
-    }
-
-    /**
-     * Returns whether this QUIC connection has reached its request limit. It is replaced once it is
-     * idle.
-     */
-    private boolean isExhausted() {
-        return control != null && control.isSingleRequest() && lastRequestId >= quicRequestsMax;
     }
 
     /** Returns whether the connection has capacity to start the request now. */
     boolean fits(Request<?> request) {
-        if (cause != null || isExhausted()) {
-            return false; // closing, or about to
+        if (cause != null) {
+            return false; // closing
         }
         return channel.canOpenLane()
                 && (inFlight.isEmpty()
@@ -207,13 +201,15 @@ final class ClientLink {
         request.startedNanos = System.nanoTime();
         inFlight.put(request.id, request);
         bytesInFlight += request.costBytes;
-        if (version < request.versionMin()) {
+        if (lastRequestId == quicRequestsMax && isQuic()) {
+            owner.retire();
+        }
+        Frame.RequestStart start = request.start();
+        if (!trackUpload(start, request.startedNanos)) {
             end(
                     request,
                     new ShardException(
-                            ShardFailure.REJECTED,
-                            "%s uses protocol version %d, which does not support this request"
-                                    .formatted(expected, version)));
+                            ShardFailure.UNAVAILABLE, "the upload's connection was lost"));
             return;
         }
         channel.open((lane, failure) -> {
@@ -229,14 +225,53 @@ final class ClientLink {
             lane.pump().limitFrames(bodyBytesMax);
             if (inFlight.get(request.id) == request) {
                 request.lane = lane;
-                if (request.trace != null && version >= TRACE_VERSION_MIN) {
+                if (request.trace != null) {
                     lane.send(new Frame.Trace(request.id, request.trace));
                 }
-                request.begin(lane);
+                lane.send(start);
+                if (!request.completed) { // A failed write can close the connection.
+                    request.onStarted(lane);
+                }
             } else {
                 lane.finish();
             }
         });
+    }
+
+    /** Returns false if the request continues an upload that began on another connection. */
+    private boolean trackUpload(Frame.RequestStart start, long nowNanos) {
+        if (start instanceof Frame.Abort abort) {
+            uploads.remove(abort.uploadId());
+        } else if (start instanceof Frame.UploadStep step) {
+            if (uploads.remove(step.uploadId()) == null && step.offset() > 0) {
+                return false;
+            }
+            if (step instanceof Frame.Write) {
+                uploads.put(step.uploadId(), nowNanos);
+            }
+        }
+        return true;
+    }
+
+    /** Drops abandoned uploads and returns whether any remain. */
+    boolean expireUploads(long nowNanos) {
+        uploads.values().removeIf(lastNanos -> nowNanos - lastNanos > UPLOAD_IDLE_NANOS_MAX);
+        return !uploads.isEmpty();
+    }
+
+    boolean isQuic() {
+        return control != null && control.isSingleRequest();
+    }
+
+    /** Returns the in-flight requests that were submitted before the given time. */
+    List<Request<?>> submittedBefore(long nanos) {
+        List<Request<?>> found = new ArrayList<>();
+        for (Request<?> request : inFlight.values()) {
+            if (request.submittedNanos - nanos < 0) {
+                found.add(request);
+            }
+        }
+        return found;
     }
 
     private static void cancel(Request<?> request) {
@@ -256,11 +291,14 @@ final class ClientLink {
         boolean silent = readNanos - request.startedNanos < 0;
         cancel(request);
         if (failure.failure() == ShardFailure.TIMEOUT && (silent || request.hasUnsentBytes())) {
+            if (cause == null) { // Set first, so that no queued request starts here.
+                cause =
+                        new ShardException(
+                                ShardFailure.UNAVAILABLE,
+                                "the node has been unresponsive for too long");
+            }
             end(request, failure);
-            abort(
-                    new ShardException(
-                            ShardFailure.UNAVAILABLE,
-                            "the node has been unresponsive for too long"));
+            channel.close();
         } else {
             end(request, failure);
         }

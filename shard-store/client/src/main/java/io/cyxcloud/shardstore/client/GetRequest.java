@@ -9,6 +9,7 @@ import io.cyxcloud.shardstore.protocol.ShardLimits;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,21 +25,20 @@ final class GetRequest extends Request<ByteBuf> {
     private @Nullable ByteBuf blocks;
 
     GetRequest(ShardId shard, int offset, int lengthBytes) {
-        super(coverBytesMax(offset, lengthBytes));
+        super(ShardSlice.coverBytesMax(offset, lengthBytes));
         this.shard = shard;
         this.offset = offset;
         this.lengthBytes = lengthBytes;
     }
 
-    private static int coverBytesMax(int offset, int lengthBytes) {
-        return ShardSlice.coverEnd(offset, lengthBytes, ShardLimits.SHARD_SIZE_BYTES_MAX)
-                - ShardSlice.firstBlockOf(offset) * ShardLimits.BLOCK_SIZE_BYTES;
+    @Override
+    Frame.RequestStart start() {
+        return new Frame.Get(id, shard, offset, lengthBytes);
     }
 
     @Override
-    void begin(FrameLane on) {
+    void onStarted(FrameLane on) {
         alloc = on.alloc();
-        on.send(new Frame.Get(id, shard, offset, lengthBytes));
     }
 
     @Override
@@ -90,7 +90,20 @@ final class GetRequest extends Request<ByteBuf> {
                     new ShardException(e.failure(), "shard " + shard + ": " + e.reason()));
             return;
         }
-        ByteBuf range = slice.extractRange(offset, lengthBytes);
+        completeWith(slice);
+    }
+
+    @Override
+    void completeWith(@Nullable Object handlerResult) {
+        ByteBuf range;
+        try {
+            range =
+                    ((ShardSlice) Objects.requireNonNull(handlerResult))
+                            .extractRange(offset, lengthBytes);
+        } catch (ShardException e) {
+            future.completeExceptionally(e);
+            return;
+        }
         if (!future.complete(range)) {
             range.release(); // The caller cancelled the future.
         }

@@ -2,13 +2,13 @@ package io.cyxcloud.shardstore.client;
 
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.shardstore.protocol.Frame;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.PeerCredentials;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -23,10 +23,10 @@ import org.slf4j.LoggerFactory;
  * a QUIC connect fails, TCP is tried; if TCP works, UDP is treated as blocked for a while. After a
  * failed connect, requests fail immediately until the backoff expires.
  *
- * <p>{@link #submit} and {@link #close} are thread-safe. Everything else runs on the channel's
- * event loop.
+ * <p>{@link #submit}, {@link #cancel}, {@link #close} and the retirement checks are thread-safe.
+ * Everything else runs on the channel's event loop. One periodic check enforces all timeouts.
  */
-final class NodeConnection {
+final class NodeConnection implements NodeRoute {
     private static final Logger LOG = LoggerFactory.getLogger(NodeConnection.class);
 
     /**
@@ -34,6 +34,9 @@ final class NodeConnection {
      * value.
      */
     private static final int QUIC_DOUBLINGS_MAX = 6;
+
+    /** Well below the idle timeout of a QUIC connection, whose end would abort its uploads. */
+    private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final NodeId node;
     private final NodeEndpoint endpoint;
@@ -45,7 +48,9 @@ final class NodeConnection {
     private final AtomicInteger admitted = new AtomicInteger();
     private final ArrayDeque<Request<?>> waiting = new ArrayDeque<>();
     private @Nullable ClientLink link;
-    private @Nullable ScheduledFuture<?> idleTimer;
+    private volatile boolean retired;
+    private volatile boolean checkScheduled;
+    private long activeNanos = System.nanoTime();
     private boolean connecting;
     private boolean closed;
     private boolean draining;
@@ -74,10 +79,9 @@ final class NodeConnection {
         loop = threads.group().next();
     }
 
-    /** Takes ownership of a request. The outcome is reported through its future. */
-    void submit(Request<?> request) {
-        int limit = config.requestsInFlightMax() + config.requestsWaitingMax();
-        if (admitted.incrementAndGet() > limit) {
+    @Override
+    public void submit(Request<?> request) {
+        if (admitted.incrementAndGet() > config.requestsMax()) {
             admitted.decrementAndGet();
             request.complete(
                     new ShardException(
@@ -109,22 +113,12 @@ final class NodeConnection {
                             null));
             return;
         }
-        stopIdleTimer();
-        request.timer =
-                loop.schedule(
-                        () -> abandon(request, ShardFailure.TIMEOUT, "request timed out"),
-                        config.requestTimeoutMs(),
-                        TimeUnit.MILLISECONDS);
-        var _ =
-                request.future.whenComplete((_, _) -> {
-                    if (request.future.isCancelled()) {
-                        onCancelled(request);
-                    }
-                });
+        scheduleCheck();
         waiting.add(request);
         if (link == null && !connecting) {
             connect(prefersQuic());
         }
+        request.cancelWithFuture(this);
         drain();
     }
 
@@ -135,22 +129,20 @@ final class NodeConnection {
                 transport.mode(), transport.locality().apply(node), roundTripNanos, works);
     }
 
-    /** Abandons a request whose future the caller cancelled. */
-    private void onCancelled(Request<?> request) {
+    @Override
+    public void cancel(Request<?> request, ShardException cause) {
         try {
-            loop.execute(() -> abandon(request, ShardFailure.REJECTED, "cancelled"));
+            loop.execute(() -> abandon(request, cause));
         } catch (RejectedExecutionException e) {
             // The event loop has stopped, and closing its channel has completed every request.
         }
     }
 
-    private void abandon(Request<?> request, ShardFailure failure, String reason) {
+    private void abandon(Request<?> request, ShardException cause) {
         if (request.completed) {
             return;
         }
-        ShardException cause = new ShardException(failure, "node " + node + ": " + reason);
-        if (link == null || !link.abandon(request, cause)) {
-            waiting.remove(request);
+        if ((link == null || !link.abandon(request, cause)) && waiting.remove(request)) {
             complete(request, cause);
         }
     }
@@ -173,13 +165,10 @@ final class NodeConnection {
     /** Completes a request that is no longer queued or in flight. */
     void complete(Request<?> request, @Nullable ShardException failure) {
         request.completed = true;
-        if (request.timer != null) {
-            request.timer.cancel(false);
-        }
+        activeNanos = System.nanoTime();
         admitted.decrementAndGet();
         request.complete(failure);
         drain();
-        startIdleTimer();
     }
 
     /** Stops sending new requests for the given time because the node is busy. */
@@ -265,8 +254,9 @@ final class NodeConnection {
                 TimeUnit.NANOSECONDS.toMicros(measuredNanos));
         backoffMs = 0;
         link = opened;
+        activeNanos = System.nanoTime();
+        scheduleCheck();
         drain();
-        startIdleTimer();
     }
 
     void onClosed(ClientLink closedLink, ShardException cause, boolean wasReady, boolean wasIdle) {
@@ -282,7 +272,6 @@ final class NodeConnection {
         boolean quicConnectFailed = connecting && dialsQuic;
         link = null;
         connecting = false;
-        stopIdleTimer();
         if (quicConnectFailed && !closed && !waiting.isEmpty()) {
             quicFailed = true;
             connect(false);
@@ -302,22 +291,65 @@ final class NodeConnection {
         }
     }
 
-    private void startIdleTimer() {
-        if (idleTimer == null && link != null && link.isIdle() && waiting.isEmpty()) {
-            ClientLink idle = link;
-            idleTimer =
-                    loop.schedule(
-                            () -> idle.abort(unavailable("idle")),
-                            config.idleTimeoutMs(),
-                            TimeUnit.MILLISECONDS);
+    private void scheduleCheck() {
+        if (!checkScheduled) {
+            checkScheduled = true;
+            var _ = loop.schedule(this::check, config.checkPeriodMs(), TimeUnit.MILLISECONDS);
         }
     }
 
-    private void stopIdleTimer() {
-        if (idleTimer != null) {
-            idleTimer.cancel(false);
-            idleTimer = null;
+    private void check() {
+        long now = System.nanoTime();
+        long oldest = now - TimeUnit.MILLISECONDS.toNanos(config.requestTimeoutMs());
+        while (!waiting.isEmpty() && waiting.peek().submittedNanos - oldest < 0) {
+            complete(waiting.remove(), timeout());
         }
+        if (link != null) {
+            for (Request<?> request : link.submittedBefore(oldest)) {
+                abandon(request, timeout());
+            }
+        }
+        if (link != null) {
+            checkIdle(link, now);
+        }
+        if (link != null || !waiting.isEmpty()) {
+            var _ = loop.schedule(this::check, config.checkPeriodMs(), TimeUnit.MILLISECONDS);
+        } else {
+            checkScheduled = false;
+        }
+    }
+
+    private void checkIdle(ClientLink open, long now) {
+        boolean hasUploads = open.expireUploads(now);
+        if (!open.isIdle() || !waiting.isEmpty()) {
+            return;
+        }
+        long idleNanos = now - activeNanos;
+        if (hasUploads) {
+            if (open.isQuic() && idleNanos > KEEP_ALIVE_NANOS) {
+                submit(UnaryRequest.withoutResult(Frame.Ping::new, Frame.Pong.class));
+            }
+        } else if (retired || idleNanos > TimeUnit.MILLISECONDS.toNanos(config.idleTimeoutMs())) {
+            open.abort(unavailable("idle"));
+        }
+    }
+
+    private ShardException timeout() {
+        return new ShardException(ShardFailure.TIMEOUT, "node " + node + ": request timed out");
+    }
+
+    /** Marks a QUIC connection at its request limit. It closes after its last upload. */
+    void retire() {
+        retired = true;
+    }
+
+    boolean isRetired() {
+        return retired;
+    }
+
+    /** Returns whether there is neither a channel nor a request. */
+    boolean isUnused() {
+        return !checkScheduled;
     }
 
     /** Asynchronously fails every request and closes the channel. */

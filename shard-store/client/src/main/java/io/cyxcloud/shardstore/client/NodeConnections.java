@@ -1,36 +1,50 @@
 package io.cyxcloud.shardstore.client;
 
 import io.cyxcloud.events.value.NodeEndpoint;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.shardstore.protocol.NetThreads;
-import io.cyxcloud.shardstore.protocol.PeerCredentials;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
 
-/** The connections to one node, used round-robin. Thread-safe. */
-record NodeConnections(NodeEndpoint endpoint, List<NodeConnection> members, AtomicInteger cursor) {
-    static NodeConnections to(
-            NodeId node,
-            NodeEndpoint endpoint,
-            ShardClientConfig config,
-            TransportConfig transport,
-            PeerCredentials credentials,
-            NetThreads threads) {
-        List<NodeConnection> members =
-                IntStream.range(0, config.connectionsPerNode())
-                        .mapToObj(_ ->
-                                new NodeConnection(
-                                        node, endpoint, config, transport, credentials, threads))
-                        .toList();
-        return new NodeConnections(endpoint, members, new AtomicInteger());
+/**
+ * The connections to one node, used round-robin. A retired connection is replaced, but still serves
+ * the uploads that began on it. Thread-safe.
+ */
+final class NodeConnections {
+    private final NodeEndpoint endpoint;
+    private final Supplier<NodeConnection> factory;
+    private final NodeConnection[] members;
+    private final List<NodeConnection> retired = new ArrayList<>();
+    private int cursor;
+    private boolean closed;
+
+    NodeConnections(NodeEndpoint endpoint, int count, Supplier<NodeConnection> factory) {
+        this.endpoint = endpoint;
+        this.factory = factory;
+        members = new NodeConnection[count];
+        for (int index = 0; index < count; index++) {
+            members[index] = factory.get();
+        }
     }
 
-    NodeConnection next() {
-        return members.get(Math.floorMod(cursor.getAndIncrement(), members.size()));
+    NodeEndpoint endpoint() {
+        return endpoint;
     }
 
-    void close() {
-        members.forEach(NodeConnection::close);
+    synchronized NodeConnection next() {
+        cursor = (cursor + 1) % members.length;
+        if (members[cursor].isRetired() && !closed) {
+            retired.removeIf(NodeConnection::isUnused);
+            retired.add(members[cursor]);
+            members[cursor] = factory.get();
+        }
+        return members[cursor];
+    }
+
+    synchronized void close() {
+        closed = true;
+        retired.forEach(NodeConnection::close);
+        for (NodeConnection member : members) {
+            member.close();
+        }
     }
 }

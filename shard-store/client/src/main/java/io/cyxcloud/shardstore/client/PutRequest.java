@@ -1,39 +1,52 @@
 package io.cyxcloud.shardstore.client;
 
-import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.protocol.DataPump;
 import io.cyxcloud.shardstore.protocol.Frame;
 import io.cyxcloud.shardstore.protocol.FrameLane;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.netty.buffer.ByteBuf;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uploads a shard. Completes only after the channel has released the payload, so callers may reuse
- * its memory.
+ * Sends a shard or a piece of one. Completes only after the channel has released the payload, so
+ * callers may reuse its memory.
  */
 final class PutRequest extends Request<Void> {
-    private final ShardId shard;
+    private final LongFunction<Frame.RequestStart> requestFrame;
     private final ByteBuf payload;
-    private final Bytes blake3;
     private DataPump.@Nullable Body body;
     private boolean started;
     private boolean payloadReleased;
     private boolean outcomeKnown;
     private @Nullable ShardException failure;
 
-    PutRequest(ShardId shard, ByteBuf payload, Bytes blake3) {
+    PutRequest(LongFunction<Frame.RequestStart> requestFrame, ByteBuf payload) {
         super(payload.readableBytes());
-        this.shard = shard;
+        this.requestFrame = requestFrame;
         this.payload = payload;
-        this.blake3 = blake3;
     }
 
     @Override
-    void begin(FrameLane on) {
+    Frame.RequestStart start() {
+        return requestFrame.apply(id);
+    }
+
+    @Override
+    ByteBuf takePayload() {
         started = true;
-        on.send(new Frame.PutBegin(id, shard, costBytes, blake3));
+        payloadReleased = true;
+        return payload;
+    }
+
+    @Override
+    void completeWith(@Nullable Object handlerResult) {
+        complete(null);
+    }
+
+    @Override
+    void onStarted(FrameLane on) {
+        started = true;
         body = on.pump().send(id, payload, this::onBodyReleased);
         on.pump().pump();
     }

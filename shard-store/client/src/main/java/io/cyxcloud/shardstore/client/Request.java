@@ -5,13 +5,13 @@ import io.cyxcloud.shardstore.protocol.Frame;
 import io.cyxcloud.shardstore.protocol.FrameLane;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
-import io.netty.util.concurrent.ScheduledFuture;
+import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client call. After submission it is confined to its connection's event loop. {@link
- * #complete} is called exactly once to release buffers and complete the future.
+ * One client call. After submission it belongs to its {@link NodeRoute}, which calls {@link
+ * #complete} or {@link #completeWith} exactly once to release buffers and complete the future.
  */
 abstract sealed class Request<T> permits PutRequest, GetRequest, UnaryRequest {
     final CompletableFuture<T> future = new CompletableFuture<>();
@@ -22,6 +22,8 @@ abstract sealed class Request<T> permits PutRequest, GetRequest, UnaryRequest {
     /** Payload bytes counted against the in-flight limit. */
     final int costBytes;
 
+    final long submittedNanos = System.nanoTime();
+
     long id;
     long startedNanos;
     boolean completed;
@@ -29,18 +31,33 @@ abstract sealed class Request<T> permits PutRequest, GetRequest, UnaryRequest {
     /** The request's lane, or null until one is assigned. */
     @Nullable FrameLane lane;
 
-    @Nullable ScheduledFuture<?> timer;
-
     Request(int costBytes) {
         this.costBytes = costBytes;
     }
 
-    /** Writes the request's opening frames to the lane. */
-    abstract void begin(FrameLane on);
+    /** Returns the request's first frame. The id must be assigned. */
+    abstract Frame.RequestStart start();
 
-    /** Returns the oldest protocol version that supports the request. */
-    int versionMin() {
-        return Frame.Hello.VERSION_FIRST;
+    /** Called after the first frame was sent on the lane. */
+    void onStarted(FrameLane on) {}
+
+    /** Transfers the payload, if there is one, to a node in this process. */
+    @Nullable ByteBuf takePayload() {
+        return null;
+    }
+
+    /** Completes the future with the handler's result from a node in this process. */
+    abstract void completeWith(@Nullable Object handlerResult);
+
+    /** Cancels the request on its route if the caller cancels the future. */
+    final void cancelWithFuture(NodeRoute route) {
+        var _ =
+                future.handle((_, _) -> {
+                    if (future.isCancelled()) {
+                        route.cancel(this, new ShardException(ShardFailure.REJECTED, "cancelled"));
+                    }
+                    return null;
+                });
     }
 
     /**

@@ -5,43 +5,51 @@ import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.shardstore.protocol.BufferedUpload;
+import io.cyxcloud.shardstore.protocol.BlockCrcs;
 import io.cyxcloud.shardstore.protocol.Frame;
+import io.cyxcloud.shardstore.protocol.LocalNode;
+import io.cyxcloud.shardstore.protocol.LocalNodes;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.NodeReport;
 import io.cyxcloud.shardstore.protocol.PeerCredentials;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardLimits;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.cyxcloud.shardstore.protocol.ShardUpload;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Client for storage nodes. Connections are opened on demand and multiplex all requests to a node.
- * Thread-safe; only {@link #close} blocks.
+ * A node in the same process is called directly instead. Thread-safe; only {@link #close} blocks.
  *
- * <p>Futures fail with {@link ShardException}. They complete on event loops, so callbacks must not
- * block. Cancelling a future cancels any work that the node has not yet started. A request fails
- * with REJECTED if the peer's certificate does not name the requested node, and immediately with
- * UNAVAILABLE while the node is unreachable.
+ * <p>Futures fail with {@link ShardException}. They complete on event loops, on a local node's disk
+ * threads or on the caller's thread, so callbacks must not block. Cancelling a future cancels any
+ * work that the node has not yet started. A request fails with REJECTED if the peer's certificate
+ * does not name the requested node, and immediately with UNAVAILABLE while the node is unreachable.
+ *
+ * <p>A payload is released before its future completes, with one exception: when a request to a
+ * local node times out or the node stops, its disk may still hold a reference.
  */
 public final class ShardClient implements AutoCloseable {
-    /** The protocol version that added delete, list, verify and health. */
-    private static final int ADMIN_VERSION_MIN = 2;
-
     private final ShardClientConfig config;
     private final TransportConfig transport;
     private final PeerCredentials credentials;
     private final NetThreads threads;
     private final boolean ownsThreads;
     private final ConcurrentHashMap<NodeId, NodeConnections> nodes = new ConcurrentHashMap<>();
+    private final LocalNodes localNodes;
+    private final ConcurrentHashMap<NodeId, LocalConnection> locals = new ConcurrentHashMap<>();
+    private final AtomicLong lastUploadId = new AtomicLong();
     private volatile boolean closed;
 
     /**
@@ -53,7 +61,8 @@ public final class ShardClient implements AutoCloseable {
                 tls,
                 new NetThreads(config.threads(), "shard-client"),
                 true,
-                TransportConfig.of(Transport.AUTO));
+                TransportConfig.of(Transport.AUTO),
+                new LocalNodes());
     }
 
     /** Creates a client on shared event loops, which it does not close. */
@@ -66,7 +75,21 @@ public final class ShardClient implements AutoCloseable {
     public ShardClient(
             ShardClientConfig config, TlsFiles tls, NetThreads threads, TransportConfig transport)
             throws IOException {
-        this(config, tls, threads, false, transport);
+        this(config, tls, threads, transport, new LocalNodes());
+    }
+
+    /**
+     * Creates a client on shared event loops that calls the given nodes without the network, with
+     * the identity in its certificate.
+     */
+    public ShardClient(
+            ShardClientConfig config,
+            TlsFiles tls,
+            NetThreads threads,
+            TransportConfig transport,
+            LocalNodes localNodes)
+            throws IOException {
+        this(config, tls, threads, false, transport, localNodes);
     }
 
     private ShardClient(
@@ -74,11 +97,13 @@ public final class ShardClient implements AutoCloseable {
             TlsFiles tls,
             NetThreads threads,
             boolean ownsThreads,
-            TransportConfig transport)
+            TransportConfig transport,
+            LocalNodes localNodes)
             throws IOException {
         this.config = config;
         this.transport = transport;
         this.credentials = PeerCredentials.client(tls);
+        this.localNodes = localNodes;
         this.threads = threads;
         this.ownsThreads = ownsThreads;
     }
@@ -88,13 +113,13 @@ public final class ShardClient implements AutoCloseable {
      *
      * @param payload the entire shard; the client takes one reference and releases it exactly once,
      *     after the last read of the bytes and before the future completes
-     * @param blake3 hash of the payload; the node responds with CORRUPT on a mismatch
+     * @param blake3 hash of the payload, which the node stores and checks when it scrubs
      */
     public CompletableFuture<Void> put(
             NodeId node, NodeEndpoint endpoint, ShardId id, ByteBuf payload, Bytes blake3) {
-        if (payload.readableBytes() > ShardLimits.SHARD_SIZE_BYTES_MAX
+        int length = payload.readableBytes();
+        if (length > ShardLimits.SHARD_SIZE_BYTES_MAX
                 || blake3.size() != ShardLimits.HASH_SIZE_BYTES) {
-            int length = payload.readableBytes();
             payload.release();
             return CompletableFuture.failedFuture(
                     new ShardException(
@@ -105,7 +130,12 @@ public final class ShardClient implements AutoCloseable {
                                     + blake3.size()
                                     + " bytes"));
         }
-        return submit(node, endpoint, new PutRequest(id, payload, blake3));
+        BlockCrcs crcs = new BlockCrcs(ShardSlice.crcsOf(payload));
+        return submit(
+                node,
+                endpoint,
+                new PutRequest(
+                        request -> new Frame.PutBegin(request, id, length, blake3, crcs), payload));
     }
 
     /**
@@ -114,8 +144,8 @@ public final class ShardClient implements AutoCloseable {
      * @param lengthBytesMax 1 to {@link ShardLimits#SHARD_SIZE_BYTES_MAX}; the shard may be shorter
      */
     public ShardUpload open(NodeId node, NodeEndpoint endpoint, ShardId id, int lengthBytesMax) {
-        return new BufferedUpload(
-                lengthBytesMax, (bytes, blake3) -> put(node, endpoint, id, bytes, blake3));
+        return new StreamedUpload(
+                route(node, endpoint), lastUploadId.incrementAndGet(), id, lengthBytesMax);
     }
 
     /**
@@ -142,22 +172,15 @@ public final class ShardClient implements AutoCloseable {
                 node,
                 endpoint,
                 new UnaryRequest<>(
-                        Frame.Hello.VERSION_FIRST,
                         request -> new Frame.Stat(request, id),
                         Frame.StatOk.class,
                         Frame.StatOk::stat));
     }
 
-    /** Checks that the node responds. */
+    /** Checks that the node responds, and connects to it if necessary. */
     public CompletableFuture<Void> ping(NodeId node, NodeEndpoint endpoint) {
         return submit(
-                node,
-                endpoint,
-                new UnaryRequest<>(
-                        Frame.Hello.VERSION_FIRST,
-                        Frame.Ping::new,
-                        Frame.Pong.class,
-                        ShardClient::toVoid));
+                node, endpoint, UnaryRequest.withoutResult(Frame.Ping::new, Frame.Pong.class));
     }
 
     /**
@@ -168,11 +191,8 @@ public final class ShardClient implements AutoCloseable {
         return submit(
                 node,
                 endpoint,
-                new UnaryRequest<>(
-                        ADMIN_VERSION_MIN,
-                        request -> new Frame.Delete(request, id),
-                        Frame.DeleteOk.class,
-                        ShardClient::toVoid));
+                UnaryRequest.withoutResult(
+                        request -> new Frame.Delete(request, id), Frame.DeleteOk.class));
     }
 
     /**
@@ -187,7 +207,6 @@ public final class ShardClient implements AutoCloseable {
                 node,
                 endpoint,
                 new UnaryRequest<>(
-                        ADMIN_VERSION_MIN,
                         request -> new Frame.ListShards(request, range, countMax),
                         Frame.ListPage.class,
                         Frame.ListPage::page));
@@ -202,7 +221,6 @@ public final class ShardClient implements AutoCloseable {
                 node,
                 endpoint,
                 new UnaryRequest<>(
-                        ADMIN_VERSION_MIN,
                         request -> new Frame.Verify(request, id),
                         Frame.StatOk.class,
                         Frame.StatOk::stat));
@@ -214,32 +232,64 @@ public final class ShardClient implements AutoCloseable {
                 node,
                 endpoint,
                 new UnaryRequest<>(
-                        ADMIN_VERSION_MIN,
-                        Frame.Health::new,
-                        Frame.HealthOk.class,
-                        Frame.HealthOk::health));
-    }
-
-    @SuppressWarnings("NullAway") // A future of Void completes with null.
-    private static Void toVoid(Frame response) {
-        return null;
+                        Frame.Health::new, Frame.HealthOk.class, Frame.HealthOk::health));
     }
 
     private <T> CompletableFuture<T> submit(
             NodeId node, NodeEndpoint endpoint, Request<T> request) {
+        route(node, endpoint).submit(request);
+        return request.future;
+    }
+
+    private NodeRoute route(NodeId node, NodeEndpoint endpoint) {
+        if (closed) {
+            return new NoRoute(ShardFailure.UNAVAILABLE, "client is closed");
+        }
+        LocalNode local = localNodes.find(node, endpoint);
+        if (local != null) {
+            LocalConnection known = locals.get(node);
+            return known != null && known.leadsTo(local) ? known : connect(node, local);
+        }
         NodeConnections connections = nodes.get(node);
         if (connections == null || !connections.endpoint().equals(endpoint)) {
-            if (closed || (connections == null && nodes.size() >= config.nodesMax())) {
-                request.complete(
-                        new ShardException(
-                                closed ? ShardFailure.UNAVAILABLE : ShardFailure.BUSY,
-                                closed ? "client is closed" : "too many nodes"));
-                return request.future;
+            if (connections == null && nodes.size() >= config.nodesMax()) {
+                return new NoRoute(ShardFailure.BUSY, "too many nodes");
             }
             connections = nodes.compute(node, (_, old) -> connectionsFor(node, endpoint, old));
         }
-        connections.next().submit(request);
-        return request.future;
+        return connections.next();
+    }
+
+    private NodeRoute connect(NodeId node, LocalNode local) {
+        PeerIdentity self;
+        try {
+            self = credentials.identity();
+        } catch (ShardException e) {
+            return new NoRoute(e.failure(), e.reason());
+        }
+        LocalConnection connection =
+                locals.compute(
+                        node,
+                        (_, old) ->
+                                old != null && old.leadsTo(local)
+                                        ? old
+                                        : LocalConnection.open(
+                                                node, local, self, config, threads.group().next()));
+        if (closed) {
+            connection.close();
+        }
+        return connection;
+    }
+
+    /** Fails every request. */
+    private record NoRoute(ShardFailure failure, String reason) implements NodeRoute {
+        @Override
+        public void submit(Request<?> request) {
+            request.complete(new ShardException(failure, reason));
+        }
+
+        @Override
+        public void cancel(Request<?> request, ShardException cause) {}
     }
 
     private NodeConnections connectionsFor(
@@ -250,7 +300,10 @@ public final class ShardClient implements AutoCloseable {
         if (old != null) {
             old.close(); // The node's endpoint has changed.
         }
-        return NodeConnections.to(node, endpoint, config, transport, credentials, threads);
+        return new NodeConnections(
+                endpoint,
+                config.connectionsPerNode(),
+                () -> new NodeConnection(node, endpoint, config, transport, credentials, threads));
     }
 
     /** Fails in-flight requests with UNAVAILABLE and closes every connection. */
@@ -258,6 +311,7 @@ public final class ShardClient implements AutoCloseable {
     public void close() {
         closed = true;
         nodes.values().forEach(NodeConnections::close);
+        locals.values().forEach(LocalConnection::close);
         if (ownsThreads) {
             threads.close();
         }

@@ -9,7 +9,8 @@ package io.cyxcloud.shardstore.client;
  * @param nodesMax maximum number of distinct nodes
  * @param requestsInFlightMax maximum in-flight requests per connection
  * @param bytesInFlightMax maximum in-flight payload bytes per connection
- * @param requestsWaitingMax maximum queued requests per connection; further requests fail with BUSY
+ * @param requestsWaitingMax maximum queued requests per connection, of which each piece of an
+ *     upload is one; further requests fail with BUSY
  * @param connectTimeoutMs applies to the TCP connect, and again to the TLS handshake with HELLO
  * @param requestTimeoutMs time from call to response, including queueing and connecting
  * @param backoffMsMin backoff after the first failed connect; requests fail immediately during a
@@ -46,7 +47,17 @@ public record ShardClientConfig(
 
     public static ShardClientConfig standard() {
         return new ShardClientConfig(
-                2, 1, 4_096, 128, 32 * 1024 * 1024, 256, 2_000, 15_000, 50, 1_000, 60_000);
+                2, 1, 4_096, 128, 32 * 1024 * 1024, 4_096, 2_000, 15_000, 50, 1_000, 240_000);
+    }
+
+    /** Returns the maximum number of in-flight and queued requests per connection. */
+    int requestsMax() {
+        return requestsInFlightMax + requestsWaitingMax;
+    }
+
+    /** Returns the interval between checks, by which a timeout can be late. */
+    int checkPeriodMs() {
+        return Math.clamp(Math.min(requestTimeoutMs / 16, idleTimeoutMs), 1, 1_000);
     }
 
     private static void inRange(String name, int value, int min, int max) {

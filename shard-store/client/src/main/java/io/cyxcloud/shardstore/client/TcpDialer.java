@@ -1,11 +1,10 @@
 package io.cyxcloud.shardstore.client;
 
-import io.cyxcloud.shardstore.protocol.FrameDecoder;
-import io.cyxcloud.shardstore.protocol.FrameEncoder;
 import io.cyxcloud.shardstore.protocol.FrameLane;
 import io.cyxcloud.shardstore.protocol.ServerName;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.shardstore.protocol.TcpSetup;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -13,7 +12,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -25,11 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens TLS connections over TCP. Runs on one event loop. */
 final class TcpDialer {
-    private static final FrameEncoder ENCODER = new FrameEncoder();
-    private static final int CLOSE_NOTIFY_MS = 500;
-    private static final WriteBufferWaterMark WATER_MARK =
-            new WriteBufferWaterMark(256 * 1024, 512 * 1024);
-
     private TcpDialer() {}
 
     /**
@@ -43,9 +36,6 @@ final class TcpDialer {
                 .group(loop)
                 .channel(owner.threads().channelType())
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, config.connectTimeoutMs())
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.SO_KEEPALIVE, true)
-                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .handler(
                         new ChannelInitializer<Channel>() {
                             @Override
@@ -65,13 +55,10 @@ final class TcpDialer {
         SslHandler ssl =
                 owner.credentials().newHandler(channel.alloc(), ServerName.of(owner.node()));
         ssl.setHandshakeTimeoutMillis(owner.config().connectTimeoutMs());
-        ssl.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MS);
+        TcpSetup.configure(channel, ssl);
         FrameLane lane = FrameLane.ofConnection(channel);
         ClientLink link = owner.newLink(new OneLane(channel, lane));
         channel.pipeline()
-                .addLast(ssl)
-                .addLast(new FrameDecoder())
-                .addLast(ENCODER)
                 .addLast(new Handshake(ssl, link, lane))
                 .addLast(new LaneReader(link, lane));
         owner.scheduleHandshakeTimeout(link, channel);

@@ -2,7 +2,7 @@ package io.cyxcloud.shardstore.client;
 
 /** The transport that a client uses to reach nodes. */
 public enum Transport {
-    /** TCP within a datacenter and QUIC between datacenters. */
+    /** No network within a process, TCP within a datacenter and QUIC between datacenters. */
     AUTO,
     /** Always TLS over TCP. */
     TCP,

@@ -2,7 +2,6 @@ package io.cyxcloud.shardstore.client;
 
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.shardstore.protocol.DatagramSizes;
-import io.cyxcloud.shardstore.protocol.Frame;
 import java.util.function.Function;
 
 /**
@@ -15,7 +14,6 @@ import java.util.function.Function;
  *     the maximum
  * @param quicHandshakeTimeoutMs time after which UDP is treated as blocked and TCP is tried
  * @param quicRetryMs time before QUIC is retried for a node that was reachable only over TCP
- * @param versionMax newest protocol version to offer
  * @param quicRequestsMax requests after which a QUIC connection is replaced, because the library
  *     retains state for every stream at both ends until the connection closes
  */
@@ -25,7 +23,6 @@ public record TransportConfig(
         int datagramBytes,
         int quicHandshakeTimeoutMs,
         int quicRetryMs,
-        int versionMax,
         int quicRequestsMax) {
     private static final int HANDSHAKE_TIMEOUT_MS = 1_000;
     private static final int RETRY_MS = 60_000;
@@ -50,9 +47,6 @@ public record TransportConfig(
                     "QUIC handshake %d ms, retry %d ms: expected at least 1"
                             .formatted(quicHandshakeTimeoutMs, quicRetryMs));
         }
-        if (versionMax < Frame.Hello.VERSION_FIRST || versionMax > Frame.Hello.VERSION_CURRENT) {
-            throw new IllegalArgumentException("unsupported protocol version " + versionMax);
-        }
         if (quicRequestsMax < 1) {
             throw new IllegalArgumentException("quicRequestsMax " + quicRequestsMax);
         }
@@ -67,12 +61,6 @@ public record TransportConfig(
     public static TransportConfig of(
             Transport mode, int datagramBytes, Function<NodeId, Locality> locality) {
         return new TransportConfig(
-                mode,
-                locality,
-                datagramBytes,
-                HANDSHAKE_TIMEOUT_MS,
-                RETRY_MS,
-                Frame.Hello.VERSION_CURRENT,
-                QUIC_REQUESTS_MAX);
+                mode, locality, datagramBytes, HANDSHAKE_TIMEOUT_MS, RETRY_MS, QUIC_REQUESTS_MAX);
     }
 }

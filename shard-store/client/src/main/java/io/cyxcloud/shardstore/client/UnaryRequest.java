@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.client;
 
 import io.cyxcloud.shardstore.protocol.Frame;
-import io.cyxcloud.shardstore.protocol.FrameLane;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import java.util.function.Function;
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A request without a payload: one request frame and one response frame. */
 final class UnaryRequest<A, T> extends Request<T> {
-    private final int versionMin;
     private final LongFunction<Frame.RequestStart> requestFrame;
     private final Class<A> responseType;
     private final Function<? super A, T> result;
@@ -21,28 +19,28 @@ final class UnaryRequest<A, T> extends Request<T> {
      *
      * @param requestFrame builds the request frame for a request id
      * @param responseType the only valid response frame type
-     * @param result maps the response to the future's value
+     * @param result maps the response to the future's value, which is the handler's result
      */
     UnaryRequest(
-            int versionMin,
             LongFunction<Frame.RequestStart> requestFrame,
             Class<A> responseType,
             Function<? super A, T> result) {
         super(0);
-        this.versionMin = versionMin;
         this.requestFrame = requestFrame;
         this.responseType = responseType;
         this.result = result;
     }
 
-    @Override
-    int versionMin() {
-        return versionMin;
+    /** Returns a request whose response only confirms it. */
+    @SuppressWarnings("NullAway") // A future of Void completes with null.
+    static <A> UnaryRequest<A, Void> withoutResult(
+            LongFunction<Frame.RequestStart> requestFrame, Class<A> responseType) {
+        return new UnaryRequest<>(requestFrame, responseType, _ -> null);
     }
 
     @Override
-    void begin(FrameLane on) {
-        on.send(requestFrame.apply(id));
+    Frame.RequestStart start() {
+        return requestFrame.apply(id);
     }
 
     @Override
@@ -52,6 +50,12 @@ final class UnaryRequest<A, T> extends Request<T> {
         }
         response = responseType.cast(frame);
         return true;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // The client's and the handler's methods have the same results.
+    void completeWith(@Nullable Object handlerResult) {
+        future.complete((T) handlerResult);
     }
 
     @Override

@@ -14,34 +14,52 @@ public sealed interface Frame {
     long requestId();
 
     /** The first frame of a request. */
-    sealed interface RequestStart extends Frame {}
+    sealed interface RequestStart extends Frame {
+        /** Returns the payload bytes that count against the in-flight limits. */
+        default int costBytes() {
+            return 0;
+        }
+    }
+
+    /** A request that is followed by {@code lengthBytes} bytes of DATA. */
+    sealed interface PayloadStart extends RequestStart {
+        int lengthBytes();
+
+        /** Pairs the payload with its checksums, without verifying them. Takes one reference. */
+        ShardSlice sliceOf(ByteBuf payload);
+
+        @Override
+        default int costBytes() {
+            return lengthBytes();
+        }
+    }
+
+    /** A request of a streamed upload, whose id the client chooses uniquely per connection. */
+    sealed interface UploadStep extends RequestStart {
+        long uploadId();
+
+        /** Returns the number of bytes of the shard that precede this step. */
+        int offset();
+    }
 
     /**
      * The first frame in each direction, with the sender's versions and limits.
      *
      * @param version newest supported version
-     * @param versionMin oldest supported version; 0 from a version 1 sender
+     * @param versionMin oldest supported version
      * @param bodyBytesMax largest accepted frame body
      * @param requestsMax maximum concurrent requests on this connection
      * @param bytesMax maximum payload bytes in flight on this connection
      */
     record Hello(int version, int versionMin, int bodyBytesMax, int requestsMax, int bytesMax)
             implements Frame {
-        /** Version 1 supports put, get, stat and ping. */
-        public static final int VERSION_FIRST = 1;
-
-        /** Version 2 added delete, list, verify and health. Version 3 added tracing. */
-        public static final int VERSION_CURRENT = 3;
+        /** The only version that this build supports. */
+        public static final int VERSION = 4;
 
         /** Returns the HELLO of this build. */
         public static Hello of(int requestsMax, int bytesMax) {
-            return of(VERSION_CURRENT, requestsMax, bytesMax);
-        }
-
-        /** Returns the HELLO of a build whose newest version is {@code version}. */
-        public static Hello of(int version, int requestsMax, int bytesMax) {
             return new Hello(
-                    version, VERSION_FIRST, FrameFormat.BODY_SIZE_BYTES_MAX, requestsMax, bytesMax);
+                    VERSION, VERSION, FrameFormat.BODY_SIZE_BYTES_MAX, requestsMax, bytesMax);
         }
 
         /**
@@ -50,7 +68,7 @@ public sealed interface Frame {
          */
         public int negotiate(Hello other) {
             int agreed = Math.min(version, other.version);
-            if (agreed < Math.max(versionMin, other.versionMin) || agreed < VERSION_FIRST) {
+            if (agreed < Math.max(versionMin, other.versionMin)) {
                 throw new ShardException(
                         ShardFailure.PROTOCOL,
                         "no common version: local %d to %d, peer %d to %d"
@@ -65,9 +83,36 @@ public sealed interface Frame {
         }
     }
 
-    /** Starts a put. The shard follows as {@code lengthBytes} bytes of DATA. */
-    record PutBegin(long requestId, ShardId id, int lengthBytes, Bytes blake3)
-            implements RequestStart {}
+    /** Stores a whole shard. */
+    record PutBegin(long requestId, ShardId id, int lengthBytes, Bytes blake3, BlockCrcs crcs)
+            implements PayloadStart {
+        @Override
+        public ShardSlice sliceOf(ByteBuf payload) {
+            return new ShardSlice(payload, 0, crcs.values());
+        }
+    }
+
+    /** Sends one piece of a shard. The piece at offset 0 opens the upload. */
+    record Write(
+            long requestId,
+            long uploadId,
+            ShardId id,
+            int lengthBytesMax,
+            int offset,
+            int lengthBytes,
+            BlockCrcs crcs)
+            implements PayloadStart, UploadStep {
+        @Override
+        public ShardSlice sliceOf(ByteBuf payload) {
+            return new ShardSlice(payload, ShardSlice.firstBlockOf(offset), crcs.values());
+        }
+    }
+
+    /** Ends an upload at {@code offset} bytes and makes the shard durable. */
+    record Finish(long requestId, long uploadId, int offset, Bytes blake3) implements UploadStep {}
+
+    /** Discards an upload, if it is still open. */
+    record Abort(long requestId, long uploadId) implements RequestStart {}
 
     /**
      * Payload bytes: a complete DATA frame when outbound, and any fragment of one when inbound.
@@ -76,11 +121,16 @@ public sealed interface Frame {
      */
     record Data(long requestId, ByteBuf bytes) implements Frame {}
 
-    /** Confirms that the shard is durable. */
+    /** Confirms that a shard is durable, a piece is consumed or an upload is discarded. */
     record PutOk(long requestId) implements Frame {}
 
     /** Requests the blocks that cover a range. */
-    record Get(long requestId, ShardId id, int offset, int lengthBytes) implements RequestStart {}
+    record Get(long requestId, ShardId id, int offset, int lengthBytes) implements RequestStart {
+        @Override
+        public int costBytes() {
+            return ShardSlice.coverBytesMax(offset, lengthBytes);
+        }
+    }
 
     /** Starts a get response. Complete blocks follow as {@code lengthBytes} bytes of DATA. */
     record GetBegin(long requestId, int lengthBytes, int firstBlock, BlockCrcs crcs)
@@ -94,13 +144,13 @@ public sealed interface Frame {
 
     record Pong(long requestId) implements Frame {}
 
-    /** Deletes a shard. Since version 2. */
+    /** Deletes a shard. */
     record Delete(long requestId, ShardId id) implements RequestStart {}
 
     /** Confirms that the shard is durably deleted or did not exist. */
     record DeleteOk(long requestId) implements Frame {}
 
-    /** Requests one page of a range of the inventory. Since version 2. */
+    /** Requests one page of a range of the inventory. */
     record ListShards(long requestId, ShardRange range, int countMax) implements RequestStart {
         public ListShards {
             if (countMax < 1 || countMax > ShardLimits.PAGE_SHARDS_MAX) {
@@ -111,18 +161,15 @@ public sealed interface Frame {
 
     record ListPage(long requestId, ShardPage page) implements Frame {}
 
-    /**
-     * Requests verification of a shard on disk. The response is the same as for STAT. Since version
-     * 2.
-     */
+    /** Requests verification of a shard on disk. The response is the same as for STAT. */
     record Verify(long requestId, ShardId id) implements RequestStart {}
 
-    /** Requests the node's health. Since version 2. */
+    /** Requests the node's health. */
     record Health(long requestId) implements RequestStart {}
 
     record HealthOk(long requestId, NodeReport health) implements Frame {}
 
-    /** Carries the trace context of the following request with the same id. Since version 3. */
+    /** Carries the trace context of the following request with the same id. */
     record Trace(long requestId, TraceContext context) implements Frame {}
 
     /**

@@ -22,12 +22,16 @@ import java.util.UUID;
  * | body: body length bytes, at most 256 KiB                                      |
  *
  * SHARD      stream id (16) | chunk index (4) | shard index (2) | reserved (2)
+ * CRCS       CRC32C of each 64 KiB block of the DATA that follows (4 each)
  * HELLO      magic "CYXS" (4) | newest version (2) | oldest version (2) | body length max (4)
  *            | requests max (4) | bytes max (4) | fields of later versions, ignored
- * PUT_BEGIN  SHARD (24) | length (4) | BLAKE3 (32)
+ * PUT_BEGIN  SHARD (24) | length (4) | BLAKE3 (32) | CRCS
+ * WRITE      upload id (8) | SHARD (24) | shard length max (4) | offset (4) | length (4) | CRCS
+ * FINISH     upload id (8) | shard length (4) | BLAKE3 (32)
+ * ABORT      upload id (8)
  * DATA       at least 1 byte
  * GET        SHARD (24) | offset (4) | length (4)
- * GET_BEGIN  length (4) | first block (4) | CRC32C of each 64 KiB block (4 each)
+ * GET_BEGIN  length (4) | first block (4) | CRCS
  * STAT       SHARD (24)
  * STAT_OK    length (4) | BLAKE3 (32); also the response to VERIFY
  * ERROR      failure (2) | reserved (2) | retry after, ms (4) | message, UTF-8
@@ -51,6 +55,9 @@ final class FrameFormat {
 
     /** Size of one entry in a LIST_PAGE frame. */
     static final int ENTRY_SIZE_BYTES = 24 + 4 + 32;
+
+    static final int CRCS_SIZE_BYTES_MAX =
+            4 * (ShardLimits.SHARD_SIZE_BYTES_MAX / ShardLimits.BLOCK_SIZE_BYTES);
 
     static final int MAGIC = 0x43595853; // "CYXS"
 
@@ -93,7 +100,7 @@ final class FrameFormat {
      * released.
      */
     static ByteBuf encode(ByteBufAllocator alloc, Frame frame) {
-        ByteBuf out = alloc.directBuffer(HEADER_SIZE_BYTES + 64);
+        ByteBuf out = alloc.directBuffer(HEADER_SIZE_BYTES + 112);
         long id = frame.requestId();
         switch (frame) {
             case Frame.Hello hello -> {
@@ -104,9 +111,25 @@ final class FrameFormat {
                 out.writeInt(hello.bytesMax());
             }
             case Frame.PutBegin put -> {
-                writeHeader(out, FrameType.PUT_BEGIN, id, FrameType.PUT_BEGIN.bodyBytesMax);
+                writeHeader(out, FrameType.PUT_BEGIN, id, 60 + 4 * put.crcs().values().length);
                 writeShard(out, put.id());
                 out.writeInt(put.lengthBytes()).writeBytes(put.blake3().toBuffer());
+                writeCrcs(out, put.crcs());
+            }
+            case Frame.Write write -> {
+                writeHeader(out, FrameType.WRITE, id, 44 + 4 * write.crcs().values().length);
+                writeShard(out.writeLong(write.uploadId()), write.id());
+                out.writeInt(write.lengthBytesMax()).writeInt(write.offset());
+                writeCrcs(out.writeInt(write.lengthBytes()), write.crcs());
+            }
+            case Frame.Finish finish -> {
+                writeHeader(out, FrameType.FINISH, id, FrameType.FINISH.bodyBytesMax);
+                out.writeLong(finish.uploadId()).writeInt(finish.offset());
+                out.writeBytes(finish.blake3().toBuffer());
+            }
+            case Frame.Abort abort -> {
+                writeHeader(out, FrameType.ABORT, id, FrameType.ABORT.bodyBytesMax);
+                out.writeLong(abort.uploadId());
             }
             case Frame.Data data -> {
                 writeHeader(out, FrameType.DATA, id, data.bytes().readableBytes());
@@ -120,12 +143,9 @@ final class FrameFormat {
                 out.writeInt(get.offset()).writeInt(get.lengthBytes());
             }
             case Frame.GetBegin begin -> {
-                int[] crcs = begin.crcs().values();
-                writeHeader(out, FrameType.GET_BEGIN, id, 8 + 4 * crcs.length);
+                writeHeader(out, FrameType.GET_BEGIN, id, 8 + 4 * begin.crcs().values().length);
                 out.writeInt(begin.lengthBytes()).writeInt(begin.firstBlock());
-                for (int crc : crcs) {
-                    out.writeInt(crc);
-                }
+                writeCrcs(out, begin.crcs());
             }
             case Frame.Stat stat -> writeShardRequest(out, FrameType.STAT, id, stat.id());
             case Frame.StatOk ok -> {
@@ -183,8 +203,18 @@ final class FrameFormat {
             case PUT_BEGIN -> {
                 ShardId shard = readShard(in);
                 int length = readShardSize(in, "length");
-                yield new Frame.PutBegin(id, shard, length, readHash(in));
+                Bytes hash = readHash(in);
+                yield new Frame.PutBegin(
+                        id, shard, length, hash, readCrcs(in, length, bodyBytes - 60));
             }
+            case WRITE -> readWrite(id, in, bodyBytes);
+            case FINISH -> {
+                long uploadId = in.readLong();
+                int length = readShardSize(in, "length");
+                check(length > 0, "length", length);
+                yield new Frame.Finish(id, uploadId, length, readHash(in));
+            }
+            case ABORT -> new Frame.Abort(id, in.readLong());
             case DATA -> throw new IllegalArgumentException("DATA has no fields");
             case PUT_OK -> new Frame.PutOk(id);
             case GET -> {
@@ -252,13 +282,35 @@ final class FrameFormat {
         int firstBlock = in.readInt();
         int blocksMax = ShardLimits.blockCount(ShardLimits.SHARD_SIZE_BYTES_MAX);
         check(firstBlock >= 0 && firstBlock <= blocksMax, "first block", firstBlock);
-        int count = ShardLimits.blockCount(length);
-        check(bodyBytes == 8 + 4 * count, "checksums for length", length);
+        return new Frame.GetBegin(id, length, firstBlock, readCrcs(in, length, bodyBytes - 8));
+    }
+
+    private static Frame readWrite(long id, ByteBuf in, int bodyBytes) {
+        long uploadId = in.readLong();
+        ShardId shard = readShard(in);
+        int lengthMax = readShardSize(in, "shard length max");
+        int offset = readShardSize(in, "offset");
+        check(offset % ShardLimits.BLOCK_SIZE_BYTES == 0, "offset", offset);
+        int length = readShardSize(in, "length");
+        check(length > 0 && offset + length <= lengthMax, "length", length);
+        BlockCrcs crcs = readCrcs(in, length, bodyBytes - 44);
+        return new Frame.Write(id, uploadId, shard, lengthMax, offset, length, crcs);
+    }
+
+    private static BlockCrcs readCrcs(ByteBuf in, int payloadBytes, int remainingBytes) {
+        int count = ShardLimits.blockCount(payloadBytes);
+        check(remainingBytes == 4 * count, "checksums for length", payloadBytes);
         int[] crcs = new int[count];
         for (int block = 0; block < count; block++) {
             crcs[block] = in.readInt();
         }
-        return new Frame.GetBegin(id, length, firstBlock, new BlockCrcs(crcs));
+        return new BlockCrcs(crcs);
+    }
+
+    private static void writeCrcs(ByteBuf out, BlockCrcs crcs) {
+        for (int crc : crcs.values()) {
+            out.writeInt(crc);
+        }
     }
 
     private static void writeShardRequest(

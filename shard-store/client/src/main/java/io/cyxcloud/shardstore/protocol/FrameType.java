@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 /** Frame types with their wire codes and body size limits in bytes. Codes are never reused. */
 enum FrameType {
     HELLO(1, 20, 256), // A longer HELLO has fields of a later version, which are ignored.
-    PUT_BEGIN(2, 60, 60),
+    PUT_BEGIN(2, 60, 60 + FrameFormat.CRCS_SIZE_BYTES_MAX),
     DATA(3, 1, FrameFormat.BODY_SIZE_BYTES_MAX),
     PUT_OK(4, 0, 0),
     GET(5, 32, 32),
-    GET_BEGIN(6, 8, 8 + 4 * ShardLimits.SHARD_SIZE_BYTES_MAX / ShardLimits.BLOCK_SIZE_BYTES),
+    GET_BEGIN(6, 8, 8 + FrameFormat.CRCS_SIZE_BYTES_MAX),
     STAT(7, 24, 24),
     STAT_OK(8, 36, 36),
     PING(9, 0, 0),
@@ -24,9 +24,12 @@ enum FrameType {
     VERIFY(17, 24, 24),
     HEALTH(18, 0, 0),
     HEALTH_OK(19, 24, 24 + FrameFormat.MESSAGE_SIZE_BYTES_MAX),
-    TRACE(20, TraceContext.TEXT_CHARS, TraceContext.TEXT_CHARS);
+    TRACE(20, TraceContext.TEXT_CHARS, TraceContext.TEXT_CHARS),
+    WRITE(21, 48, 44 + FrameFormat.CRCS_SIZE_BYTES_MAX),
+    FINISH(22, 44, 44),
+    ABORT(23, 8, 8);
 
-    private static final FrameType[] BY_CODE = new FrameType[21];
+    private static final FrameType[] BY_CODE = new FrameType[24];
 
     static {
         for (FrameType type : values()) {

@@ -107,6 +107,14 @@ public final class PeerCredentials {
         return quic.newEngine(alloc);
     }
 
+    /**
+     * Returns the identity in this process's certificate. Throws {@link ShardException} (REJECTED)
+     * if it has none.
+     */
+    public PeerIdentity identity() {
+        return PeerIdentity.of(loaded.snapshot().chain()[0]);
+    }
+
     /** Returns whether the certificate is on the CA's current revocation list. */
     public boolean isRevoked(X509Certificate certificate) {
         return current().snapshot().isRevoked(certificate);

@@ -59,6 +59,12 @@ public final class ShardSlice {
         return Math.min(end, shardSizeBytes);
     }
 
+    /** Returns the size of the blocks that cover a range, in a shard of any size. */
+    public static int coverBytesMax(int offset, int lengthBytes) {
+        return coverEnd(offset, lengthBytes, ShardLimits.SHARD_SIZE_BYTES_MAX)
+                - firstBlockOf(offset) * ShardLimits.BLOCK_SIZE_BYTES;
+    }
+
     /** Returns the CRC32C of {@code lengthBytes} bytes at the absolute {@code index}. */
     public static int crc32c(ByteBuf bytes, int index, int lengthBytes) {
         CRC32C crc = new CRC32C();

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
  * The sending end of a shard that is streamed in pieces. One caller at a time; calls never block.
  * Futures complete on any thread and fail with {@link ShardException}. After the first failure,
  * every later call fails too. The caller must end the upload with {@link #finish} or {@link
- * #abort}.
+ * #abort}; a node discards an upload that is idle for ten minutes.
  */
 public interface ShardUpload {
     /**

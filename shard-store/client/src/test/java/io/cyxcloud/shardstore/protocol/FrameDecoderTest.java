@@ -32,7 +32,10 @@ class FrameDecoderTest {
     private static final List<Frame> FRAMES =
             List.of(
                     Frame.Hello.of(10, 1 << 20),
-                    new Frame.PutBegin(1, SHARD, 65_537, HASH),
+                    new Frame.PutBegin(1, SHARD, 65_537, HASH, new BlockCrcs(new int[] {-1, 5})),
+                    new Frame.Write(1, -7, SHARD, 1 << 20, 65_536, 9, new BlockCrcs(new int[] {3})),
+                    new Frame.Finish(1, -7, 65_545, HASH),
+                    new Frame.Abort(1, -7),
                     new Frame.PutOk(1),
                     new Frame.Get(2, SHARD, 100, 65_536),
                     new Frame.GetBegin(2, 65_537, 3, new BlockCrcs(new int[] {-1, 5})),
@@ -149,13 +152,11 @@ class FrameDecoderTest {
     @Test
     void negotiatesNewestCommonVersion() {
         Frame.Hello now = Frame.Hello.of(10, 10);
-        assertThat(now.negotiate(Frame.Hello.of(1, 10, 10))).isEqualTo(1);
-        assertThat(Frame.Hello.of(1, 10, 10).negotiate(now)).isEqualTo(1);
-        assertThat(now.negotiate(now)).isEqualTo(Frame.Hello.VERSION_CURRENT);
-        assertThat(now.negotiate(new Frame.Hello(9, 2, 1024, 1, 1)))
-                .isEqualTo(Frame.Hello.VERSION_CURRENT);
-        // The first builds did not send an oldest version.
-        assertThat(now.negotiate(new Frame.Hello(1, 0, 1024, 1, 1))).isEqualTo(1);
+        assertThat(now.negotiate(now)).isEqualTo(Frame.Hello.VERSION);
+        assertThat(now.negotiate(new Frame.Hello(9, 2, 1024, 1, 1))).isEqualTo(Frame.Hello.VERSION);
+        assertThatThrownBy(() -> now.negotiate(new Frame.Hello(3, 1, 1024, 1, 1)))
+                .isInstanceOf(ShardException.class)
+                .hasMessageContaining("1 to 3");
         assertThatThrownBy(() -> now.negotiate(new Frame.Hello(9, 8, 1024, 1, 1)))
                 .isInstanceOf(ShardException.class)
                 .hasMessageContaining("8 to 9");

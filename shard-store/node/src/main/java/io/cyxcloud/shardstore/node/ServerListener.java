@@ -1,6 +1,7 @@
 package io.cyxcloud.shardstore.node;
 
 import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.shardstore.protocol.LocalNodes;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.ShardHandler;
 import io.cyxcloud.shardstore.relay.RelayedEndpoint;
@@ -13,10 +14,16 @@ import java.util.Optional;
  * The shard server of a node that accepts direct connections.
  *
  * @param endpoint the listen address
+ * @param localNodes the registry through which clients in this process reach the node
  */
-record ServerListener(ShardServer server, NodeEndpoint endpoint) implements ShardListener {
+record ServerListener(ShardServer server, NodeEndpoint endpoint, LocalNodes localNodes)
+        implements ShardListener {
     /** Creates a direct listener, or a relayed one if the node has relays configured. */
-    static ShardListener of(StorageNodeConfig config, ShardHandler handler, NetThreads threads)
+    static ShardListener of(
+            StorageNodeConfig config,
+            ShardHandler handler,
+            NetThreads threads,
+            LocalNodes localNodes)
             throws IOException {
         ShardServer server =
                 new ShardServer(
@@ -27,7 +34,7 @@ record ServerListener(ShardServer server, NodeEndpoint endpoint) implements Shar
                         config.tls(),
                         threads);
         return config.relays().isEmpty()
-                ? new ServerListener(server, config.endpoint())
+                ? new ServerListener(server, config.endpoint(), localNodes)
                 : new RelayedListener(
                         server,
                         new RelayedEndpoint(
@@ -37,6 +44,7 @@ record ServerListener(ShardServer server, NodeEndpoint endpoint) implements Shar
     @Override
     public void start() throws IOException {
         server.start();
+        server.serveLocally(localNodes);
     }
 
     @Override

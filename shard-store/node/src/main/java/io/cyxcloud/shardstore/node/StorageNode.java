@@ -14,6 +14,7 @@ import io.cyxcloud.shardstore.kafka.HeartbeatSender;
 import io.cyxcloud.shardstore.kafka.HeartbeatSource;
 import io.cyxcloud.shardstore.kafka.NodeCommandFeed;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
+import io.cyxcloud.shardstore.protocol.LocalNodes;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.server.ServerStats;
 import java.io.IOException;
@@ -62,6 +63,7 @@ public final class StorageNode implements AutoCloseable {
      *     these events and they must not be lost
      * @param heartbeats not closed by the node
      * @param threads event loops shared by the nodes of a process; not closed by the node
+     * @param localNodes lists the node while it runs, for the clients in this process
      * @param listener receives completed operations
      * @throws StorageDirectoryException if a directory is in use, unreadable or owned by another
      *     node, or if the node is already running elsewhere
@@ -73,6 +75,7 @@ public final class StorageNode implements AutoCloseable {
             EventLog log,
             HeartbeatSource heartbeats,
             NetThreads threads,
+            LocalNodes localNodes,
             OperationListener listener)
             throws IOException {
         return start(
@@ -82,7 +85,10 @@ public final class StorageNode implements AutoCloseable {
                 InstantSource.system(),
                 handler ->
                         ServerListener.of(
-                                config, new InstrumentedShardHandler(handler, listener), threads));
+                                config,
+                                new InstrumentedShardHandler(handler, listener),
+                                threads,
+                                localNodes));
     }
 
     static StorageNode start(

@@ -21,14 +21,16 @@ final class InFlightBudget {
     /**
      * Acquires capacity for a request. Returns false, acquiring nothing, if a limit would be
      * exceeded.
+     *
+     * @param factor multiplies both limits
      */
-    boolean tryAcquire(int requestBytes) {
-        if (requests.incrementAndGet() > requestsMax) {
+    boolean tryAcquire(int requestBytes, long factor) {
+        if (requests.incrementAndGet() > factor * requestsMax) {
             requests.decrementAndGet();
             return false;
         }
         long before = bytes.getAndAdd(requestBytes);
-        if (before > 0 && before + requestBytes > bytesMax) {
+        if (before > 0 && before + requestBytes > factor * bytesMax) {
             release(requestBytes);
             return false;
         }
@@ -39,6 +41,10 @@ final class InFlightBudget {
         int requestsLeft = requests.decrementAndGet();
         long bytesLeft = bytes.addAndGet(-requestBytes);
         assert requestsLeft >= 0 && bytesLeft >= 0 : requestsLeft + " requests, " + bytesLeft;
+    }
+
+    int requestsMax() {
+        return requestsMax;
     }
 
     int requestCount() {

@@ -1,23 +1,21 @@
 package io.cyxcloud.shardstore.server;
 
 import io.cyxcloud.events.trace.TraceContext;
-import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.protocol.DataPump;
+import io.cyxcloud.shardstore.protocol.Frame;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /** One in-flight request on the server. Confined to the connection's event loop. */
 final class ServedRequest {
     final long id;
+    final Frame.RequestStart start;
 
-    /** Describes the request in log messages. */
-    final Object description;
+    /** Set while a payload is being received. Its capacity is the announced length. */
+    @Nullable ByteBuf payload;
 
-    final int costBytes;
-
-    /** Set while a put is being received. */
-    @Nullable PutBuffer putBuffer;
+    /** When the last bytes of the payload arrived. */
+    long progressNanos = System.nanoTime();
 
     /** Set while a get response is being sent. */
     DataPump.@Nullable Body body;
@@ -28,23 +26,8 @@ final class ServedRequest {
     /** Whether the client has stopped waiting for the response. */
     boolean cancelled;
 
-    ServedRequest(long id, Object description, int costBytes) {
-        this.id = id;
-        this.description = description;
-        this.costBytes = costBytes;
-    }
-
-    /** Accumulates an incoming put in a buffer of the shard's size. */
-    static final class PutBuffer {
-        final ShardId shard;
-        final ByteBuf payload;
-        final Bytes blake3;
-        long progressNanos = System.nanoTime();
-
-        PutBuffer(ShardId shard, ByteBuf payload, Bytes blake3) {
-            this.shard = shard;
-            this.payload = payload;
-            this.blake3 = blake3;
-        }
+    ServedRequest(Frame.RequestStart start) {
+        this.id = start.requestId();
+        this.start = start;
     }
 }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The connection of one authenticated peer, with one lane over TCP or one lane per request over
- * QUIC. Holds the budget, the negotiated settings and the timeouts that its lanes share. Confined
+ * QUIC. Holds the session, the negotiated settings and the timeouts that its lanes share. Confined
  * to one event loop.
  */
 final class ServerConnection {
@@ -31,7 +31,7 @@ final class ServerConnection {
 
     final ShardServerContext scope;
     final PeerIdentity peer;
-    final InFlightBudget budget;
+    final PeerSession session;
     private final @Nullable X509Certificate certificate;
     private final Closer closer;
     private final List<ServerLane> lanes = new ArrayList<>();
@@ -57,9 +57,7 @@ final class ServerConnection {
         this.certificate = certificate;
         this.closer = closer;
         ServerLimits limits = scope.limits();
-        budget =
-                new InFlightBudget(
-                        limits.requestsPerConnectionMax(), limits.bytesPerConnectionMax());
+        session = new PeerSession(scope, peer);
         int shortestMs =
                 Math.min(
                         limits.stallTimeoutMs(),
@@ -71,11 +69,7 @@ final class ServerConnection {
     }
 
     Frame.Hello hello() {
-        ServerLimits limits = scope.limits();
-        return Frame.Hello.of(
-                scope.transports().versionMax(),
-                limits.requestsPerConnectionMax(),
-                limits.bytesPerConnectionMax());
+        return session.hello();
     }
 
     /**
@@ -124,11 +118,6 @@ final class ServerConnection {
         return version > 0;
     }
 
-    /** Returns the negotiated version, or 0 before HELLO. */
-    int version() {
-        return version;
-    }
-
     boolean isClosing() {
         return closing;
     }
@@ -147,7 +136,8 @@ final class ServerConnection {
 
     private void checkTimeouts() {
         long now = System.nanoTime();
-        boolean idle = true;
+        session.checkTimeouts(now);
+        boolean idle = !session.hasUploads();
         for (ServerLane lane : List.copyOf(lanes)) {
             lane.checkTimeouts(now);
             idle &= lane.isIdle();
@@ -169,5 +159,6 @@ final class ServerConnection {
             lane.cancelAll();
         }
         lanes.clear();
+        session.close();
     }
 }

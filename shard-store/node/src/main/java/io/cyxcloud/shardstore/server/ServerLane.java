@@ -231,8 +231,7 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
             return;
         }
         for (ServedRequest request : List.copyOf(requests.values())) {
-            var putBuffer = request.putBuffer;
-            if (putBuffer != null && now - putBuffer.progressNanos > stallNanos) {
+            if (request.payload != null && now - request.progressNanos > stallNanos) {
                 connection.scope.counters().requestsStalled.increment();
                 abort(request, ShardFailure.TIMEOUT, "timed out waiting for DATA");
             }

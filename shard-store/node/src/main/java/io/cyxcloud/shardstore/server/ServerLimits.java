@@ -4,11 +4,13 @@ import io.cyxcloud.shardstore.protocol.ShardLimits;
 
 /**
  * A server's admission limits and timeouts. A request larger than a byte limit is admitted when no
- * other payload is in flight, so a small limit slows large shards without rejecting them.
+ * other payload is in flight, so a small limit slows large shards without rejecting them. Uploads
+ * that have begun may continue up to twice the request and byte limits.
  *
  * @param connectionsMax maximum open connections; further ones are closed
  * @param requestsPerConnectionMax maximum in-flight requests per connection; further ones get BUSY
- * @param requestsPerNodeMax the same limit across all connections
+ * @param requestsPerNodeMax the same limit across all connections; four times as many uploads may
+ *     be open
  * @param bytesPerConnectionMax maximum payload bytes being received, stored or sent per connection
  * @param bytesPerNodeMax the same limit across all connections
  * @param handshakeTimeoutMs time allowed for the TLS handshake and HELLO
@@ -46,6 +48,11 @@ public record ServerLimits(
         assert 2 * ShardLimits.SHARD_SIZE_BYTES_MAX <= 64 * MEBIBYTE;
         return new ServerLimits(
                 1_024, 256, 1_024, 64 * MEBIBYTE, 256 * MEBIBYTE, 5_000, 10_000, 300_000, 50);
+    }
+
+    /** Returns the time without a piece after which an upload is discarded. */
+    long uploadIdleTimeoutMs() {
+        return 2L * idleTimeoutMs;
     }
 
     private static void requirePositive(String name, int value) {

@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.server;
 
 import io.cyxcloud.shardstore.protocol.DatagramSizes;
-import io.cyxcloud.shardstore.protocol.Frame;
 
 /**
  * The transports that a server listens on. TCP is always enabled. QUIC uses the same port number on
@@ -9,24 +8,18 @@ import io.cyxcloud.shardstore.protocol.Frame;
  *
  * @param quic whether to also listen for QUIC
  * @param datagramBytesMax largest UDP payload to send; a peer may request less
- * @param versionMax newest protocol version to offer
  */
-public record ServerTransports(boolean quic, int datagramBytesMax, int versionMax) {
+public record ServerTransports(boolean quic, int datagramBytesMax) {
     public ServerTransports {
         DatagramSizes.check(datagramBytesMax);
-        if (versionMax < Frame.Hello.VERSION_FIRST || versionMax > Frame.Hello.VERSION_CURRENT) {
-            throw new IllegalArgumentException("unsupported protocol version " + versionMax);
-        }
     }
 
     /** Enables TCP and QUIC, with the datagram size chosen by the peer. */
     public static ServerTransports both() {
-        return new ServerTransports(
-                true, DatagramSizes.LOOPBACK_BYTES, Frame.Hello.VERSION_CURRENT);
+        return new ServerTransports(true, DatagramSizes.LOOPBACK_BYTES);
     }
 
     public static ServerTransports tcpOnly() {
-        return new ServerTransports(
-                false, DatagramSizes.LOOPBACK_BYTES, Frame.Hello.VERSION_CURRENT);
+        return new ServerTransports(false, DatagramSizes.LOOPBACK_BYTES);
     }
 }

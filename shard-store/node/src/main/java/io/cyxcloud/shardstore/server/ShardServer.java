@@ -3,6 +3,7 @@ package io.cyxcloud.shardstore.server;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.shardstore.protocol.LocalNodes;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.PeerCredentials;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +43,7 @@ public final class ShardServer implements AutoCloseable {
     private final ChannelGroup connections =
             new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final List<Channel> listeners = new ArrayList<>();
+    private @Nullable LocalListener local;
 
     /**
      * Creates a server on both transports with two event loops of its own. Throws the same
@@ -132,6 +135,11 @@ public final class ShardServer implements AutoCloseable {
         }
     }
 
+    /** Also serves the clients in this process that share the registry. Call at most once. */
+    public void serveLocally(LocalNodes registry) {
+        local = LocalListener.start(scope, bind, registry, threads.group().next());
+    }
+
     /**
      * Opens a callback connection to a relay and serves the client that the relay joins to it. Does
      * not require {@link #start}.
@@ -164,6 +172,11 @@ public final class ShardServer implements AutoCloseable {
         return scope.admission().nodeBudget().requestCount();
     }
 
+    /** Returns the number of uploads that have begun and are neither finished nor aborted. */
+    public int uploadsOpen() {
+        return scope.admission().uploadCount();
+    }
+
     /** Returns the payload bytes being received, stored or sent. */
     public long bytesInFlight() {
         return scope.admission().nodeBudget().byteCount();
@@ -188,6 +201,9 @@ public final class ShardServer implements AutoCloseable {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_WAIT_MS_MAX);
         while (requestsInFlight() > 0 && System.nanoTime() < deadline) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
+        if (local != null) {
+            local.close();
         }
         connections.close().awaitUninterruptibly(CLOSE_WAIT_MS_MAX);
         // Close the UDP socket last, because QUIC connections send their close frames through it.

@@ -1,8 +1,7 @@
 package io.cyxcloud.shardstore.server;
 
-import io.cyxcloud.shardstore.protocol.FrameDecoder;
-import io.cyxcloud.shardstore.protocol.FrameEncoder;
 import io.cyxcloud.shardstore.protocol.NetThreads;
+import io.cyxcloud.shardstore.protocol.TcpSetup;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
@@ -12,7 +11,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
@@ -20,13 +18,6 @@ import java.net.InetSocketAddress;
 /** Serves TLS over TCP, on accepted connections and on callback connections to a relay. */
 final class TcpListener {
     private static final int BACKLOG = 1_024;
-
-    /** Limits the wait for a peer that is not reading. */
-    private static final int CLOSE_NOTIFY_MS = 500;
-
-    private static final FrameEncoder ENCODER = new FrameEncoder();
-    private static final WriteBufferWaterMark WATER_MARK =
-            new WriteBufferWaterMark(256 * 1024, 512 * 1024);
 
     private TcpListener() {}
 
@@ -41,9 +32,6 @@ final class TcpListener {
                 .channel(threads.serverChannelType())
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .childHandler(
                         new ChannelInitializer<Channel>() {
                             @Override
@@ -69,9 +57,6 @@ final class TcpListener {
                 .group(threads.group())
                 .channel(threads.channelType())
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, scope.limits().handshakeTimeoutMs())
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.SO_KEEPALIVE, true)
-                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .handler(
                         new ChannelInitializer<Channel>() {
                             @Override
@@ -108,11 +93,7 @@ final class TcpListener {
         connections.add(channel);
         SslHandler ssl = scope.credentials().newHandler(channel.alloc());
         ssl.setHandshakeTimeoutMillis(scope.limits().handshakeTimeoutMs());
-        ssl.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MS);
-        channel.pipeline()
-                .addLast(ssl)
-                .addLast(new FrameDecoder())
-                .addLast(ENCODER)
-                .addLast(new ServerHandshake(ssl, scope));
+        TcpSetup.configure(channel, ssl);
+        channel.pipeline().addLast(new ServerHandshake(ssl, scope));
     }
 }

@@ -195,7 +195,6 @@ class CredentialsNetworkTest {
                                 defaults.datagramBytes(),
                                 handshakeTimeoutMs,
                                 60_000,
-                                defaults.versionMax(),
                                 defaults.quicRequestsMax()));
         open.add(client);
         return client;

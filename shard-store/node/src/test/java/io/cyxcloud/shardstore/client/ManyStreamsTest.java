@@ -59,7 +59,6 @@ final class ManyStreamsTest {
                         defaults.datagramBytes(),
                         defaults.quicHandshakeTimeoutMs(),
                         defaults.quicRetryMs(),
-                        defaults.versionMax(),
                         500);
         ServerStats stats = run(1_900, limited);
         assertThat(stats.connectionsOverQuic()).isEqualTo(4);

@@ -22,7 +22,6 @@ import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.cyxcloud.shardstore.server.InMemoryShardHandler;
 import io.cyxcloud.shardstore.server.ServerLimits;
 import io.cyxcloud.shardstore.server.ServerStats;
-import io.cyxcloud.shardstore.server.ServerTransports;
 import io.cyxcloud.shardstore.server.ShardServer;
 import io.cyxcloud.testkit.TestAuthority;
 import io.netty.buffer.ByteBuf;
@@ -456,19 +455,6 @@ class ShardNetworkTest {
                 .delete(NODE, endpoint, shard(0))
                 .get(10, TimeUnit.SECONDS);
         assertThat(shards.shards).isEmpty();
-    }
-
-    @Test
-    void interoperatesWithOlderPeers() throws Exception {
-        ServerTransports old = new ServerTransports(true, 16_000, 1);
-        ShardServer server =
-                opened(new ShardServer(NODE, endpoint, shards, LIMITS, nodeTls, threads, old));
-        server.start();
-        ShardClient client = client(authority.issue("repair", "r1"));
-        put(client, shard(0), random(70_000, 1)).get(10, TimeUnit.SECONDS);
-        assertThat(read(client, shard(0), 0, 70_000)).hasSize(70_000);
-        assertFails(client.delete(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
-        assertThat(read(client, shard(0), 0, 10)).hasSize(10);
     }
 
     private ShardServer server(ServerLimits limits) throws IOException {

@@ -15,6 +15,7 @@ import io.cyxcloud.shardstore.client.ShardClientConfig;
 import io.cyxcloud.shardstore.client.Transport;
 import io.cyxcloud.shardstore.client.TransportConfig;
 import io.cyxcloud.shardstore.hash.Blake3;
+import io.cyxcloud.shardstore.protocol.LocalNodes;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.NodeReport;
 import io.cyxcloud.shardstore.protocol.ShardException;
@@ -164,7 +165,7 @@ final class StorageNodeNetworkTest {
                 log,
                 log,
                 InstantSource.system(),
-                handler -> ServerListener.of(config, handler, threads));
+                handler -> ServerListener.of(config, handler, threads, new LocalNodes()));
     }
 
     private static byte[] read(ShardClient client, NodeEndpoint at, int offset, int lengthBytes) {

@@ -16,31 +16,40 @@ final class AdmissionControlTest {
 
     @Test
     void enforcesConnectionBudget() {
-        assertThat(admission.tryAcquire(one, 300)).isNull();
-        assertThat(admission.tryAcquire(one, 200)).isEqualTo(ShardFailure.BUSY);
+        assertThat(admission.tryAcquire(one, 300, false)).isNull();
+        assertThat(admission.tryAcquire(one, 200, false)).isEqualTo(ShardFailure.BUSY);
         assertThat(admission.nodeBudget().byteCount()).isEqualTo(300);
-        assertThat(admission.tryAcquire(other, 600))
+        assertThat(admission.tryAcquire(other, 600, false))
                 .as("another connection has its own budget")
                 .isNull();
         admission.release(one, 300);
-        assertThat(admission.tryAcquire(one, 200)).isNull();
+        assertThat(admission.tryAcquire(one, 200, false)).isNull();
     }
 
     @Test
     void enforcesNodeBudgetAcrossConnections() {
-        assertThat(admission.tryAcquire(other, 800)).isNull();
-        assertThat(admission.tryAcquire(one, 300)).isEqualTo(ShardFailure.BUSY);
+        assertThat(admission.tryAcquire(other, 800, false)).isNull();
+        assertThat(admission.tryAcquire(one, 300, false)).isEqualTo(ShardFailure.BUSY);
         assertThat(one.byteCount()).isZero();
         assertThat(one.requestCount()).isZero();
         assertThat(admission.nodeBudget().requestCount()).isEqualTo(1);
     }
 
     @Test
+    void uploadsContinueUpToTwiceTheLimits() {
+        assertThat(admission.tryAcquire(other, 900, false)).isNull();
+        assertThat(admission.tryAcquire(other, 900, true)).isNull();
+        assertThat(admission.tryAcquire(one, 1, false)).isEqualTo(ShardFailure.BUSY);
+        assertThat(admission.tryAcquire(one, 201, true)).isEqualTo(ShardFailure.BUSY);
+        assertThat(admission.tryAcquire(one, 200, true)).isNull();
+    }
+
+    @Test
     void admitsOversizedRequestOnlyAlone() {
-        assertThat(admission.tryAcquire(one, 5_000)).isNull();
-        assertThat(admission.tryAcquire(other, 1)).isEqualTo(ShardFailure.BUSY);
+        assertThat(admission.tryAcquire(one, 5_000, false)).isNull();
+        assertThat(admission.tryAcquire(other, 1, false)).isEqualTo(ShardFailure.BUSY);
         admission.release(one, 5_000);
         assertThat(admission.nodeBudget().byteCount()).isZero();
-        assertThat(admission.tryAcquire(other, 1)).isNull();
+        assertThat(admission.tryAcquire(other, 1, false)).isNull();
     }
 }

@@ -8,6 +8,7 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.shardstore.hash.Blake3;
+import io.cyxcloud.shardstore.protocol.BlockCrcs;
 import io.cyxcloud.shardstore.protocol.Frame;
 import io.cyxcloud.shardstore.protocol.FrameDecoder;
 import io.cyxcloud.shardstore.protocol.FrameEncoder;
@@ -15,6 +16,7 @@ import io.cyxcloud.shardstore.protocol.FrameLane;
 import io.cyxcloud.shardstore.protocol.PeerCredentials;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.testkit.Seeds;
 import io.cyxcloud.testkit.TestAuthority;
 import io.netty.buffer.ByteBuf;
@@ -26,10 +28,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ServerConnectionTest {
     private static final int LONG_TIMEOUT_MS = 60_000;
     private static final int SHORT_TIMEOUT_MS = 400;
+    private static final int BLOCK = 65_536;
     private static final byte[] CONTENT = new byte[1_000];
     private static final Bytes HASH = Blake3.hash(CONTENT);
 
@@ -52,6 +57,7 @@ class ServerConnectionTest {
     private final UnpooledByteBufAllocator alloc = new UnpooledByteBufAllocator(true);
     private final InMemoryShardHandler shards = new InMemoryShardHandler(Runnable::run);
     private final AdmissionControl admission = new AdmissionControl(new InFlightBudget(4, 1 << 20));
+    private final AtomicReference<PeerSession> session = new AtomicReference<>();
     private EmbeddedChannel channel = connection(LONG_TIMEOUT_MS);
 
     @BeforeAll
@@ -71,7 +77,7 @@ class ServerConnectionTest {
                         1 << 20,
                         LONG_TIMEOUT_MS,
                         stallTimeoutMs,
-                        LONG_TIMEOUT_MS,
+                        10 * LONG_TIMEOUT_MS,
                         50);
         EmbeddedChannel opened = new EmbeddedChannel();
         opened.config().setAllocator(alloc);
@@ -93,6 +99,7 @@ class ServerConnectionTest {
                         (failure, message) ->
                                 opened.writeAndFlush(new Frame.Failed(0, failure, 0, message))
                                         .addListener(ChannelFutureListener.CLOSE));
+        session.set(connection.session);
         opened.pipeline().addLast(new ServerLane(connection, FrameLane.ofConnection(opened)));
         return opened;
     }
@@ -104,6 +111,7 @@ class ServerConnectionTest {
         channel.finishAndReleaseAll();
         assertThat(admission.nodeBudget().requestCount()).isZero();
         assertThat(admission.nodeBudget().byteCount()).isZero();
+        assertThat(admission.uploadCount()).isZero();
         assertThat(alloc.metric().usedDirectMemory()).isZero();
     }
 
@@ -164,6 +172,71 @@ class ServerConnectionTest {
         shards.gate.complete(null);
         assertThat(exchange(new Frame.Ping(2))).containsExactly(new Frame.Pong(2));
         assertThat(admission.nodeBudget().requestCount()).isZero();
+    }
+
+    @Test
+    void payloadWithWrongChecksumIsNotStored() {
+        sendHello();
+        Frame flipped = new Frame.Data(1, Unpooled.wrappedBuffer(new byte[] {1}));
+        assertThat(failure(exchange(put(1), data(1, 999), flipped)))
+                .isEqualTo(ShardFailure.CORRUPT);
+        flipped = new Frame.Data(2, Unpooled.wrappedBuffer(new byte[] {1}));
+        assertThat(failure(exchange(write(2, 7, 0, 1), flipped))).isEqualTo(ShardFailure.CORRUPT);
+        assertThat(shards.shards).isEmpty();
+    }
+
+    @Test
+    void piecesAreStoredByOffsetWhateverTheOrderOfTheirData() {
+        sendHello();
+        Frame finish = new Frame.Finish(3, 7, BLOCK + 5, Blake3.hash(new byte[BLOCK + 5]));
+        assertThat(exchange(write(1, 7, 0, BLOCK), write(2, 7, BLOCK, 5), finish, data(2, 5)))
+                .isEmpty();
+        assertThat(exchange(data(1, BLOCK)))
+                .containsExactlyInAnyOrder(
+                        new Frame.PutOk(1), new Frame.PutOk(2), new Frame.PutOk(3));
+        assertThat(shards.shards.get(shard())).hasSize(BLOCK + 5);
+    }
+
+    @Test
+    void overlappingPieceEndsTheUpload() {
+        sendHello();
+        assertThat(exchange(write(1, 7, 0, BLOCK), data(1, BLOCK))).hasSize(1);
+        assertThat(failure(exchange(write(2, 7, 0, 5), data(2, 5))))
+                .isEqualTo(ShardFailure.PROTOCOL);
+        assertThat(failure(exchange(new Frame.Finish(3, 7, BLOCK, HASH))))
+                .isEqualTo(ShardFailure.UNAVAILABLE);
+        assertThat(shards.shards).isEmpty();
+    }
+
+    @Test
+    void idleUploadsHoldNoBudgetButAreLimited() {
+        sendHello();
+        for (int id = 1; id <= 16; id++) {
+            assertThat(exchange(write(id, id, 0, 9), data(id, 9)))
+                    .containsExactly(new Frame.PutOk(id));
+        }
+        assertThat(admission.nodeBudget().requestCount()).isZero();
+        assertThat(admission.nodeBudget().byteCount()).isZero();
+        assertThat(failure(exchange(write(17, 17, 0, 9)))).isEqualTo(ShardFailure.BUSY);
+        assertThat(exchange(new Frame.Abort(18, 1), write(19, 17, 0, 9), data(19, 9)))
+                .containsExactly(new Frame.PutOk(18), new Frame.PutOk(19));
+    }
+
+    @Test
+    void abandonedUploadsExpire() {
+        sendHello();
+        assertThat(exchange(write(1, 7, 0, 9), data(1, 9))).hasSize(1);
+        assertThat(exchange(write(2, 8, 0, 9), data(2, 9), new Frame.Finish(3, 8, 10, HASH)))
+                .hasSize(1);
+        // The upload that lacks a byte expires before the idle one.
+        Objects.requireNonNull(session.get())
+                .checkTimeouts(System.nanoTime() + TimeUnit.MINUTES.toNanos(3));
+        assertThat(failure(exchange())).isEqualTo(ShardFailure.TIMEOUT);
+        assertThat(admission.uploadCount()).isEqualTo(1);
+        Objects.requireNonNull(session.get())
+                .checkTimeouts(System.nanoTime() + TimeUnit.MINUTES.toNanos(21));
+        assertThat(admission.uploadCount()).isZero();
+        assertThat(shards.shards).isEmpty();
     }
 
     @Test
@@ -228,6 +301,7 @@ class ServerConnectionTest {
             channel.finishAndReleaseAll();
             assertThat(admission.nodeBudget().requestCount()).isZero();
             assertThat(admission.nodeBudget().byteCount()).isZero();
+            assertThat(admission.uploadCount()).isZero();
         }
     }
 
@@ -235,10 +309,12 @@ class ServerConnectionTest {
         EmbeddedChannel encoder = new EmbeddedChannel(new FrameEncoder());
         encoder.writeOutbound(Frame.Hello.of(100, 1 << 20));
         for (int id = 1; id < 12; id++) {
-            switch (random.nextInt(5)) {
+            switch (random.nextInt(7)) {
                 case 0 -> encoder.writeOutbound(new Frame.Get(id, shard(), random.nextInt(900), 9));
                 case 1 -> encoder.writeOutbound(new Frame.Stat(id, shard()));
                 case 2 -> encoder.writeOutbound(new Frame.Cancel(1 + random.nextInt(id)));
+                case 3 -> encoder.writeOutbound(write(id, id % 3, 0, 1_000), data(id, 1_000));
+                case 4 -> encoder.writeOutbound(new Frame.Finish(id, id % 3, 1_000, HASH));
                 default ->
                         encoder.writeOutbound(
                                 put(id), data(id, 400), data(id, 300 + random.nextInt(301)));
@@ -280,7 +356,15 @@ class ServerConnectionTest {
     }
 
     private static Frame put(long id) {
-        return new Frame.PutBegin(id, shard(), CONTENT.length, HASH);
+        return new Frame.PutBegin(id, shard(), CONTENT.length, HASH, crcs(CONTENT.length));
+    }
+
+    private static Frame write(long id, long uploadId, int offset, int length) {
+        return new Frame.Write(id, uploadId, shard(), 2 * BLOCK, offset, length, crcs(length));
+    }
+
+    private static BlockCrcs crcs(int zeroBytes) {
+        return new BlockCrcs(ShardSlice.crcsOf(Unpooled.wrappedBuffer(new byte[zeroBytes])));
     }
 
     private static Frame data(long id, int count) {
