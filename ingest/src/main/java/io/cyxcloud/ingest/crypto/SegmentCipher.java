@@ -61,7 +61,7 @@ public final class SegmentCipher {
     public void encrypt(long segment, boolean last, ByteBuffer plaintext, ByteBuffer ciphertext) {
         try {
             initCipher(Cipher.ENCRYPT_MODE, segment, last);
-            cipher.doFinal(plaintext, ciphertext);
+            HeapStage.doFinal(cipher, plaintext, ciphertext);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("encryption failed", e);
         }
@@ -79,7 +79,7 @@ public final class SegmentCipher {
         }
         try {
             initCipher(Cipher.DECRYPT_MODE, segment, last);
-            cipher.doFinal(ciphertext, plaintext);
+            HeapStage.doFinal(cipher, ciphertext, plaintext);
             return true;
         } catch (AEADBadTagException e) {
             return false;

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
  */
 public final class Coders {
     /**
-     * The system property that selects a coder: {@code wide}, {@code isal}, {@code narrow} or
-     * {@code scalar}. The default, {@code auto}, selects the fastest.
+     * The system property that selects a coder: {@code isal}, {@code wide}, {@code narrow} or
+     * {@code scalar}. The default, {@code auto}, selects the first of these that is available.
      */
     public static final String PROPERTY = "cyxcloud.rs.kernel";
 
@@ -23,12 +23,12 @@ public final class Coders {
 
     private Coders() {}
 
-    /** Returns the available coders, fastest first. The list is never empty. */
+    /** Returns the available coders, cheapest first. The list is never empty. */
     public static List<Coder> available() {
         return AVAILABLE;
     }
 
-    /** Returns the coder named by {@link #PROPERTY}, or the fastest by default. */
+    /** Returns the coder named by {@link #PROPERTY}, or the cheapest by default. */
     public static Coder chosen() {
         return CHOSEN;
     }
@@ -53,10 +53,11 @@ public final class Coders {
 
     static List<Coder> find(CpuFlags flags) {
         List<Coder> coders = new ArrayList<>();
+        // The wide kernel saves 0.04 CPU seconds per GiB over ISA-L, but takes seconds to compile.
+        IsalLibrary.coder().ifPresent(coders::add);
         if (flags.hasWideByteShuffle()) {
             Coder.wide().ifPresent(coders::add);
         }
-        IsalLibrary.coder().ifPresent(coders::add);
         Coder.narrow().ifPresent(coders::add);
         coders.add(Coder.scalar());
         return List.copyOf(coders);

@@ -1,6 +1,7 @@
 package io.cyxcloud.ingest.crypto;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.StreamId;
@@ -13,6 +14,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class SegmentCipherTest {
+    private static final byte GUARD = 77;
     private static final Bytes PREFIX = Bytes.ofHex("0102030405060708");
     private static final StreamId STREAM = new StreamId(new UUID(1, 2));
 
@@ -44,6 +46,45 @@ class SegmentCipherTest {
                     .isTrue();
             assertThat(direct.flip()).isEqualTo(ByteBuffer.wrap(plain));
         }
+    }
+
+    @Test
+    void everyKindOfBufferGivesTheSameBytesAndKeepsItsSurroundings() {
+        Random random = new Random(Seeds.next());
+        for (int size : new int[] {0, 700, 65_536, 70_000}) {
+            byte[] plain = new byte[size];
+            random.nextBytes(plain);
+            byte[] expected = encrypt(1, false, plain);
+            for (int kinds = 0; kinds < 4; kinds++) {
+                ByteBuffer text = window(size, kinds % 2 == 0).mark().put(plain).reset();
+                ByteBuffer encrypted = window(expected.length, kinds / 2 == 0).mark();
+                SegmentCipher.ofStream(key, PREFIX, STREAM).encrypt(1, false, text, encrypted);
+                assertThat(text.hasRemaining() || encrypted.hasRemaining()).isFalse();
+                assertThat(encrypted.reset()).isEqualTo(ByteBuffer.wrap(expected));
+
+                ByteBuffer decrypted = window(size, kinds % 2 == 0).mark();
+                assertThat(cipher.decrypt(2, false, encrypted, decrypted)).isFalse();
+                assertThat(cipher.decrypt(1, false, encrypted, decrypted)).isTrue();
+                assertThat(decrypted.reset()).isEqualTo(ByteBuffer.wrap(plain));
+                assertThat(decrypted.clear().get(0)).isEqualTo(GUARD);
+                assertThat(decrypted.get(size + 1)).isEqualTo(GUARD);
+            }
+        }
+    }
+
+    /** Returns a buffer with one guard byte before its position and one after its limit. */
+    private static ByteBuffer window(int size, boolean direct) {
+        ByteBuffer all =
+                direct ? ByteBuffer.allocateDirect(size + 5) : ByteBuffer.allocate(size + 5);
+        return all.slice(3, size + 2).put(GUARD).put(size + 1, GUARD).limit(size + 1);
+    }
+
+    @Test
+    void rejectsAnOutputThatIsTooShort() {
+        ByteBuffer output = ByteBuffer.allocate(100).limit(25);
+        assertThatThrownBy(() -> cipher.encrypt(0, true, ByteBuffer.allocate(10), output))
+                .isInstanceOf(IllegalStateException.class);
+        assertThat(output.array()).containsOnly(0);
     }
 
     @Test

@@ -39,7 +39,7 @@ class CodersTest {
     @Test
     @Tag("faults") // needs the Debian package libisal2
     void usesIsalWhenInstalled() {
-        assertThat(names(Coders.available())).contains("isal");
+        assertThat(names(Coders.available())).startsWith("isal");
     }
 
     private static CpuFlags flags(String names) {

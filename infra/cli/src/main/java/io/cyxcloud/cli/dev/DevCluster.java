@@ -1,6 +1,7 @@
 package io.cyxcloud.cli.dev;
 
 import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.ingest.warmup.KernelWarmup;
 import io.cyxcloud.placement.projection.LocalPostgres;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
@@ -151,6 +152,10 @@ public final class DevCluster implements AutoCloseable {
 
     /** Starts all roles and returns once objects can be written. */
     public void start() throws Exception {
+        if (specs.values().stream()
+                .anyMatch(spec -> spec.kind() == RoleKind.GATEWAY && !isChild(spec))) {
+            KernelWarmup.start(); // the compilers are idle while the broker starts
+        }
         local.expect(
                 specs.values().stream()
                         .filter(spec -> !isChild(spec))

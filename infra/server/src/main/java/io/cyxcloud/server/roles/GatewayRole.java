@@ -9,6 +9,7 @@ import io.cyxcloud.ingest.core.ChunkSizing;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.ingest.shards.DataPathLog;
+import io.cyxcloud.ingest.warmup.KernelWarmup;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.client.IdentityClient;
@@ -71,6 +72,7 @@ final class GatewayRole {
     private GatewayRole() {}
 
     static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
+        KernelWarmup.start();
         CloseableStack parts = new CloseableStack();
         try {
             S3Gateway listening =
@@ -88,6 +90,7 @@ final class GatewayRole {
                                 config.gateway().bucketLogEvery()));
             }
             parts.add(new InventoryDelivery(context.kafka(), listening.inventoryObjects()));
+            awaitKernels();
             Metadata metadata = context.metadata(config);
             parts.add(
                     context.healthChecks()
@@ -238,6 +241,16 @@ final class GatewayRole {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while waiting for metadata");
+        }
+    }
+
+    /** Delays readiness, but not listening, until the first large request can run at full speed. */
+    private static void awaitKernels() throws InterruptedIOException {
+        try {
+            KernelWarmup.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while warming up");
         }
     }
 

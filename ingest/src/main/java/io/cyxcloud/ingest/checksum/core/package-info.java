@@ -1,4 +1,4 @@
-/** CRC64NVME and multi-buffer MD5 kernels. Pure. */
+/** The CRC-64/NVME kernel. Pure. */
 @NullMarked
 package io.cyxcloud.ingest.checksum.core;
 

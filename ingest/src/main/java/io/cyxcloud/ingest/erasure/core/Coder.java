@@ -1,5 +1,6 @@
 package io.cyxcloud.ingest.erasure.core;
 
+import io.cyxcloud.shardstore.hash.Jit;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -58,7 +59,6 @@ public final class Coder {
 
     /** Checks for the incubator vector module. The kernel classes must not be loaded without it. */
     private static boolean hasVectors() {
-        return ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent()
-                && Coder.class.getModule().isNativeAccessEnabled();
+        return Jit.compilesVectors() && Coder.class.getModule().isNativeAccessEnabled();
     }
 }

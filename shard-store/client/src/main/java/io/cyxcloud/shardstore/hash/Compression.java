@@ -33,8 +33,7 @@ interface Compression {
 
     /** Returns the fastest implementation. Vector classes load only if their module is present. */
     static Compression fastest() {
-        return ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent()
-                        && LaneTranspose.LANES >= LaneTranspose.LANES_MIN
+        return Jit.compilesVectors() && LaneTranspose.LANES >= LaneTranspose.LANES_MIN
                 ? new VectorKernel()
                 : new ScalarKernel();
     }
