@@ -54,17 +54,17 @@ class SegmentCipherTest {
         for (int size : new int[] {0, 700, 65_536, 70_000}) {
             byte[] plain = new byte[size];
             random.nextBytes(plain);
-            byte[] expected = encrypt(1, false, plain);
+            byte[] expected = encrypt(size, false, plain);
             for (int kinds = 0; kinds < 4; kinds++) {
                 ByteBuffer text = window(size, kinds % 2 == 0).mark().put(plain).reset();
                 ByteBuffer encrypted = window(expected.length, kinds / 2 == 0).mark();
-                SegmentCipher.ofStream(key, PREFIX, STREAM).encrypt(1, false, text, encrypted);
+                SegmentCipher.ofStream(key, PREFIX, STREAM).encrypt(size, false, text, encrypted);
                 assertThat(text.hasRemaining() || encrypted.hasRemaining()).isFalse();
                 assertThat(encrypted.reset()).isEqualTo(ByteBuffer.wrap(expected));
 
                 ByteBuffer decrypted = window(size, kinds % 2 == 0).mark();
-                assertThat(cipher.decrypt(2, false, encrypted, decrypted)).isFalse();
-                assertThat(cipher.decrypt(1, false, encrypted, decrypted)).isTrue();
+                assertThat(cipher.decrypt(size, true, encrypted, decrypted)).isFalse();
+                assertThat(cipher.decrypt(size, false, encrypted, decrypted)).isTrue();
                 assertThat(decrypted.reset()).isEqualTo(ByteBuffer.wrap(plain));
                 assertThat(decrypted.clear().get(0)).isEqualTo(GUARD);
                 assertThat(decrypted.get(size + 1)).isEqualTo(GUARD);
