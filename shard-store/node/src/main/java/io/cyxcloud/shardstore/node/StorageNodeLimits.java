@@ -45,7 +45,7 @@ public record StorageNodeLimits(
         ServerLimits server =
                 new ServerLimits(
                         256, 128, 256, 16 * MEBIBYTE, 32 * MEBIBYTE, 5_000, 10_000, 300_000, 50);
-        return new StorageNodeLimits(server, 1, 256, 10_000, Duration.ofSeconds(1));
+        return new StorageNodeLimits(server, 1, 1024, 10_000, Duration.ofSeconds(1));
     }
 
     public StorageNodeLimits withHeartbeatPeriod(Duration period) {
