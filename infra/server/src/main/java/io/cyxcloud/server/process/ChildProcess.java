@@ -57,6 +57,12 @@ public final class ChildProcess implements AutoCloseable {
                     // unload.
                     "-XX:MetaspaceSize=256m",
                     "-XX:SweeperThreshold=100",
+                    // The launcher script has these five flags too, and explains them.
+                    "-XX:MaxTenuringThreshold=1",
+                    "-XX:FreqInlineSize=100",
+                    "-XX:InlineSmallCode=1000",
+                    "-XX:MaxInlineLevel=8",
+                    "-XX:+UseTransparentHugePages",
                     "-XX:+ExitOnOutOfMemoryError");
 
     /** The line that a child prints once its role has started. */

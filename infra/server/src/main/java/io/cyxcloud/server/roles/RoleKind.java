@@ -9,7 +9,6 @@ import io.cyxcloud.server.process.StartupWatch;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,8 +33,7 @@ public enum RoleKind {
             "-Xmx672m",
             "-XX:MaxDirectMemorySize=64m",
             "-XX:ReservedCodeCacheSize=64m"),
-    // Sized for 14 nodes on a machine. Do not restrict them to the C1 compiler, where the Vector
-    // API is very slow.
+    // Sized for 14 nodes on a machine.
     NODE(2, "-Xmx96m", "-XX:MaxDirectMemorySize=96m", "-XX:ReservedCodeCacheSize=48m"),
     REPAIR(3, "-Xmx192m", "-XX:MaxDirectMemorySize=128m", "-XX:ReservedCodeCacheSize=64m"),
     GATEWAY(4, "-Xmx384m", "-XX:MaxDirectMemorySize=384m", "-XX:ReservedCodeCacheSize=64m"),
@@ -44,18 +42,6 @@ public enum RoleKind {
     NOTIFICATIONS(5, "-Xmx128m", "-XX:MaxDirectMemorySize=48m", "-XX:ReservedCodeCacheSize=48m");
 
     private static final Logger LOG = LoggerFactory.getLogger(RoleKind.class);
-
-    /**
-     * Flags for the broker and metadata roles. The launcher script has the same flags and explains
-     * them.
-     */
-    private static final List<String> LOW_PAUSE_FLAGS =
-            List.of(
-                    "-XX:MaxTenuringThreshold=1",
-                    "-XX:FreqInlineSize=100",
-                    "-XX:InlineSmallCode=1000",
-                    "-XX:MaxInlineLevel=8",
-                    "-XX:+UseTransparentHugePages");
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
     private final List<String> javaFlags;
@@ -68,9 +54,7 @@ public enum RoleKind {
     }
 
     public List<String> javaFlags() {
-        return this == BROKER || this == PLACEMENT
-                ? Stream.concat(javaFlags.stream(), LOW_PAUSE_FLAGS.stream()).toList()
-                : javaFlags;
+        return javaFlags;
     }
 
     /** Returns the default port for metrics and health checks. */

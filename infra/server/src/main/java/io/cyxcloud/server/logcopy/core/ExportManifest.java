@@ -37,7 +37,7 @@ public record ExportManifest(
         long recordsBefore,
         Map<String, List<Long>> endOffsets) {
     /** The format that this version writes and reads. */
-    public static final int FORMAT = 2;
+    public static final int FORMAT = 3;
 
     public ExportManifest {
         endOffsets = new TreeMap<>(endOffsets);
