@@ -8,7 +8,7 @@ import boto3
 from botocore.config import Config
 
 MIB = 1 << 20
-SIZES = (0, 700, 100_000, 3 * MIB)  # inline in the event log; one chunk; several chunks
+SIZES = (0, 700, 100_000, 3 * MIB)  # inline in the event log; one stripe; several stripes
 PART_SIZES = (5 * MIB, 100_000)
 
 

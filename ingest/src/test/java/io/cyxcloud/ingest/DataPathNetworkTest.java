@@ -44,13 +44,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the data path with RS(4,2) over mutual TLS against six nodes with real disks. */
 class DataPathNetworkTest {
-    /**
-     * A node that lags by an eighth of the budget gets no more shards. The budget is large enough
-     * that a whole test body stays below that limit, so a slow handshake cannot drop a shard.
-     */
+    /** Chunks of three stripes, so that shards are streamed. */
     private static final IngestConfig CONFIG =
             new IngestConfig(
-                    new ChunkSizing.Fixed(1 << 20), 16 << 10, 96L << 20, 3, 2, 10_000, 20, 1_000);
+                    new ChunkSizing.Fixed(3 << 20),
+                    16 << 10,
+                    32L << 20,
+                    3,
+                    2,
+                    60_000,
+                    20,
+                    1_000,
+                    60_000,
+                    60_000);
 
     @TempDir private Path directory;
     private final Random random = new Random(Seeds.next());
@@ -175,7 +181,7 @@ class DataPathNetworkTest {
 
     @Test
     void bitFlipOnDiskIsMaskedReportedAndRepaired() throws IOException {
-        byte[] body = body(900_000);
+        byte[] body = body(3 << 20);
         StreamManifest stream = write(body);
         awaitAllShardsStored(stream);
         ShardId shard = new ShardId(new ChunkId(stream.stream(), 0), 2);

@@ -100,6 +100,7 @@ class DataPathTest {
                 .untilAsserted(() -> {
                     assertThat(path.freeBytes()).isEqualTo(config.bytesInFlightMax());
                     assertThat(path.usedBytes()).isZero();
+                    assertThat(cluster.openUploads).isEmpty();
                 });
         cluster.close();
     }
@@ -301,15 +302,27 @@ class DataPathTest {
     }
 
     @Test
-    void chunksGrowWhenLengthIsUnknown() throws IOException {
-        var sizing = new ChunkSizing.BandwidthDelay(1_000_000, 1, CHUNK / 4, CHUNK / 2, CHUNK / 4);
+    void aSlowClientGetsSmallChunksThatGrow() throws IOException {
+        var sizing = new ChunkSizing.Adaptive(0);
         use(cluster, new IngestConfig(sizing, 16 << 10, 32L << 20, 3, 2, 10_000, 20, 100));
-        byte[] body = body(64 * (CHUNK / 4) + 3 * (CHUNK / 2) + 17);
-        StreamManifest stream = write(body, StreamWriter.UNKNOWN_LENGTH);
-        assertThat(stream.sizes()).isEqualTo(new ChunkSizes(CHUNK / 4, CHUNK / 2));
-        assertThat(stream.chunkCount()).isEqualTo(64 + 4);
+        byte[] body = body(3 * CHUNK + 17);
+        StreamManifest stream =
+                path.writer()
+                        .withOrigin(origin())
+                        .write(
+                                new StreamId(UUID.randomUUID()),
+                                StorageClass.STANDARD,
+                                source(body),
+                                StreamWriter.UNKNOWN_LENGTH);
+        assertThat(stream.sizes()).isEqualTo(new ChunkSizes(CHUNK, 32 * CHUNK));
+        assertThat(stream.chunkCount()).isEqualTo(4);
+        assertThat(cluster.consumedPieces).as("no upload was streamed").hasValue(0);
         assertReadsBack(stream, body);
         assertRandomRangesReadBack(List.of(stream), body);
+        for (ChunkLocation chunk : cluster.locate(stream.stream(), 0, 4)) {
+            assertThat(path.labels().read(chunk).orElseThrow().label().chunkSizeBytes())
+                    .isEqualTo(CHUNK);
+        }
     }
 
     @Test
@@ -455,6 +468,7 @@ class DataPathTest {
 
     @Test
     void slowNodesDoNotBlockWriteAndFinishLater() throws IOException {
+        use(cluster, new IngestConfig(CONFIG.chunks(), 0, 64L << 20, 3, 2, 10_000, 20, 100));
         cluster.randomNodes(3).forEach(node -> cluster.faults.put(node.id(), Fault.HANGS));
         byte[] body = body(2 * CHUNK);
         StreamManifest stream = write(body, body.length);
@@ -467,6 +481,10 @@ class DataPathTest {
     void hungNodeCannotExhaustMemory() throws IOException {
         NodeInfo hung = cluster.randomNodes(1).getFirst();
         cluster.faults.put(hung.id(), Fault.HANGS);
+        use(
+                cluster,
+                new IngestConfig(
+                        CONFIG.chunks(), 0, 16L << 20, 3, 2, 10_000, 20, 100, 60_000, 1_000));
         for (int i = 0; i < 20; i++) {
             write(body(CHUNK), CHUNK); // 20 chunks with parity are 28 MiB; the budget is 16 MiB
         }
@@ -527,6 +545,7 @@ class DataPathTest {
         byte[] body = body(1000);
         StreamManifest stream = write(body, body.length);
         awaitAllShardsStored(stream);
+        await().atMost(Duration.ofSeconds(10)).until(() -> cluster.placements.size() == 1 + 4);
         assertThat(cluster.placements)
                 .filteredOn(ShardRedirected.class::isInstance)
                 .hasSize(4)

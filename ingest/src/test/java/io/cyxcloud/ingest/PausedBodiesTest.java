@@ -35,14 +35,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Verifies that thirty stalled bodies do not block other writes when there is memory for only ten
- * chunks.
- */
+/** Verifies that thirty stalled bodies do not block other writes when there is memory for nine. */
 @Timeout(60)
 class PausedBodiesTest {
     private static final int CHUNK = 4 << 20;
-    private static final int MEMORY = 64 << 20;
+    private static final int MEMORY = 16 << 20;
     private static final int PAUSED = 30;
 
     @TempDir private Path directory;
@@ -255,7 +252,7 @@ class PausedBodiesTest {
     @Test
     void pausedUploadsUseAtMostHalfOfMemory() throws IOException {
         byte[] body = body(CHUNK);
-        List<CompletableFuture<StreamManifest>> paused = writePausing(body, CHUNK - 100_000);
+        List<CompletableFuture<StreamManifest>> paused = writePausing(body, 1_300_000);
         await().atMost(Duration.ofSeconds(20))
                 .until(() ->
                         paused.stream().filter(CompletableFuture::isCompletedExceptionally).count()

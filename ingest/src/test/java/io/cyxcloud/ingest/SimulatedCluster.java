@@ -24,9 +24,13 @@ import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.shardstore.protocol.ShardLimits;
 import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.cyxcloud.shardstore.protocol.ShardUpload;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -42,6 +46,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +80,12 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     final List<PlacementEvent> placements = Collections.synchronizedList(new ArrayList<>());
     final AtomicInteger requests = new AtomicInteger();
     volatile boolean logUnavailable;
+
+    /** The streamed uploads that have been neither finished nor aborted. */
+    final Set<ShardUpload> openUploads = ConcurrentHashMap.newKeySet();
+
+    final AtomicInteger consumedPieces = new AtomicInteger();
+    final AtomicLong readBytes = new AtomicLong();
 
     private final Map<NodeId, Map<ShardId, Stored>> content = new ConcurrentHashMap<>();
     private final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
@@ -200,8 +211,58 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
                     if (failingChecksum.contains(id)) {
                         throw new ShardException(ShardFailure.CORRUPT, "block 0 checksum");
                     }
+                    readBytes.addAndGet(lengthBytes);
                     return Unpooled.copiedBuffer(bytes.toBuffer().slice(offset, lengthBytes));
                 });
+    }
+
+    /**
+     * Each piece is a request that follows the previous one, and holds its buffer until it ends.
+     */
+    @Override
+    public ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax) {
+        ByteArrayOutputStream received = new ByteArrayOutputStream();
+        ShardUpload upload =
+                new ShardUpload() {
+                    private CompletableFuture<Void> previous =
+                            CompletableFuture.completedFuture(null);
+
+                    @Override
+                    public CompletableFuture<Void> write(ByteBuf bytes) {
+                        previous =
+                                previous.thenCompose(_ -> respond(node, () -> consume(bytes)))
+                                        .whenComplete((_, _) -> bytes.release());
+                        return previous;
+                    }
+
+                    private Void consume(ByteBuf bytes) {
+                        if (received.size() % ShardLimits.BLOCK_SIZE_BYTES != 0
+                                || received.size() + bytes.readableBytes() > lengthBytesMax) {
+                            throw new ShardException(ShardFailure.REJECTED, "invalid piece");
+                        }
+                        received.writeBytes(ByteBufUtil.getBytes(bytes));
+                        consumedPieces.incrementAndGet();
+                        return null;
+                    }
+
+                    @Override
+                    public CompletableFuture<Void> finish(Bytes blake3) {
+                        openUploads.remove(this);
+                        return previous.thenCompose(_ ->
+                                put(
+                                        node,
+                                        id,
+                                        Unpooled.wrappedBuffer(received.toByteArray()),
+                                        blake3));
+                    }
+
+                    @Override
+                    public void abort() {
+                        openUploads.remove(this);
+                    }
+                };
+        openUploads.add(upload);
+        return upload;
     }
 
     @Override

@@ -30,10 +30,10 @@ public record RepairConfig(
         ThrottleLimits throttle,
         BalanceLimits balance,
         IngestConfig dataPath) {
-    /** Allows five concurrent rebuilds of 4 MiB chunks, each with its data and parity in memory. */
+    /** Allows eight concurrent rebuilds, each with one window of 14 shards in memory. */
     private static final IngestConfig SMALL =
             new IngestConfig(
-                    new ChunkSizing.Fixed(4 << 20), 16 << 10, 32L << 20, 1, 2, 30_000, 50, 2_000);
+                    new ChunkSizing.Fixed(4 << 20), 16 << 10, 56L << 20, 1, 2, 30_000, 50, 2_000);
 
     public RepairConfig {
         if (streamThreads < 1 || streamThreads > 64) {

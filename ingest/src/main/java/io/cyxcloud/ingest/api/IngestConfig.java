@@ -3,6 +3,7 @@ package io.cyxcloud.ingest.api;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.ingest.core.ChunkPlan;
 import io.cyxcloud.ingest.core.ChunkSizing;
+import io.cyxcloud.ingest.core.StripeLayout;
 
 /**
  * The limits of a data path.
@@ -10,41 +11,45 @@ import io.cyxcloud.ingest.core.ChunkSizing;
  * @param chunks how streams are split into chunks
  * @param inlineSizeBytesMax bodies up to this size are stored inline in the event log; at most 64
  *     KiB
- * @param bytesInFlightMax memory budget for chunks being written or read, across all streams
- * @param chunksInFlightMax maximum chunks of one stream that are pushed or fetched concurrently
- * @param coresMax maximum chunks that are encoded and hashed concurrently, across all streams
+ * @param bytesInFlightMax memory budget for stripes being written or read, across all streams
+ * @param stripesInFlightMax maximum stripes of one chunk that a node has been sent and has not
+ *     consumed; also sets how far a read prefetches
+ * @param coresMax maximum stripes that are encoded and hashed concurrently, across all streams
  * @param admissionTimeoutMs how long a stream waits for memory from {@code bytesInFlightMax} before
  *     it is rejected
  * @param hedgeDelayMinMs minimum delay before a shard read is hedged
  * @param hedgeDelayMaxMs maximum delay before a shard read is hedged
  * @param leaseMs time from a stream's start within which it must be committed, or it is
  *     garbage-collected
+ * @param stallGraceMs how long writers wait for a node that makes no progress before they continue
+ *     without it; should be below {@code admissionTimeoutMs}
  */
 public record IngestConfig(
         ChunkSizing chunks,
         int inlineSizeBytesMax,
         long bytesInFlightMax,
-        int chunksInFlightMax,
+        int stripesInFlightMax,
         int coresMax,
         int admissionTimeoutMs,
         int hedgeDelayMinMs,
         int hedgeDelayMaxMs,
-        long leaseMs) {
+        long leaseMs,
+        int stallGraceMs) {
     /** Long enough to upload the largest part, 5 GiB, at 64 KiB/s. */
     public static final long LEASE_MS_DEFAULT = 24 * 3_600_000L;
 
-    /**
-     * Fits two chunks plus parity of at most the same size, so one stream can always make progress.
-     */
-    public static final long CHUNKS_IN_MEMORY_MIN = 4;
+    /** Longer than a cold TLS handshake or a garbage collection pause. */
+    public static final int STALL_GRACE_MS_DEFAULT = 5_000;
 
-    /**
-     * The defaults. 192 MiB holds 32 chunks of 4 MiB with parity, enough for ten streams of three
-     * chunks each.
-     */
+    /** Fits two stripes with their parity, so one stream can always make progress. */
+    private static final long BYTES_IN_FLIGHT_MIN = 4 << 20;
+
+    private static final int STRIPES_IN_FLIGHT_MAX = 64;
+
+    /** The defaults. 192 MiB holds about 100 stripes with their parity. */
     public static final IngestConfig DEFAULT =
             new IngestConfig(
-                    new ChunkSizing.Fixed(4 << 20), 16 << 10, 192L << 20, 3, 2, 10_000, 20, 1_000);
+                    ChunkSizing.Adaptive.DEFAULT, 16 << 10, 192L << 20, 4, 2, 10_000, 20, 1_000);
 
     public IngestConfig {
         require(
@@ -53,17 +58,18 @@ public record IngestConfig(
                 inlineSizeBytesMax,
                 "0..65536");
         require(
-                bytesInFlightMax >= CHUNKS_IN_MEMORY_MIN * chunks.chunkSizeBytesMax(),
+                bytesInFlightMax >= BYTES_IN_FLIGHT_MIN,
                 "bytesInFlightMax",
                 bytesInFlightMax,
-                "at least 4 chunks of the largest size");
+                "at least " + BYTES_IN_FLIGHT_MIN);
         require(
-                chunksInFlightMax >= 1 && chunksInFlightMax <= 64,
-                "chunksInFlightMax",
-                chunksInFlightMax,
-                "1..64");
+                stripesInFlightMax >= 1 && stripesInFlightMax <= STRIPES_IN_FLIGHT_MAX,
+                "stripesInFlightMax",
+                stripesInFlightMax,
+                "1.." + STRIPES_IN_FLIGHT_MAX);
         require(coresMax >= 1 && coresMax <= 1024, "coresMax", coresMax, "1..1024");
         require(admissionTimeoutMs >= 1, "admissionTimeoutMs", admissionTimeoutMs, "at least 1");
+        require(stallGraceMs >= 1, "stallGraceMs", stallGraceMs, "at least 1");
         require(hedgeDelayMinMs >= 1, "hedgeDelayMinMs", hedgeDelayMinMs, "at least 1");
         require(
                 hedgeDelayMaxMs >= hedgeDelayMinMs,
@@ -77,12 +83,12 @@ public record IngestConfig(
                 "1.." + StreamManifest.LEASE_MS_MAX);
     }
 
-    /** Creates a configuration with the default lease. */
+    /** Creates a configuration with the default lease and grace period. */
     public IngestConfig(
             ChunkSizing chunks,
             int inlineSizeBytesMax,
             long bytesInFlightMax,
-            int chunksInFlightMax,
+            int stripesInFlightMax,
             int coresMax,
             int admissionTimeoutMs,
             int hedgeDelayMinMs,
@@ -91,12 +97,23 @@ public record IngestConfig(
                 chunks,
                 inlineSizeBytesMax,
                 bytesInFlightMax,
-                chunksInFlightMax,
+                stripesInFlightMax,
                 coresMax,
                 admissionTimeoutMs,
                 hedgeDelayMinMs,
                 hedgeDelayMaxMs,
-                LEASE_MS_DEFAULT);
+                LEASE_MS_DEFAULT,
+                STALL_GRACE_MS_DEFAULT);
+    }
+
+    /**
+     * Returns the stripes in flight that fill the path to the nodes: its bandwidth-delay product,
+     * but at least two, so that one is in flight while the next is encoded.
+     */
+    public static int stripesInFlight(long bandwidthBytesPerSecond, long latencyMs) {
+        double bytes = bandwidthBytesPerSecond / 1000.0 * latencyMs;
+        return Math.clamp(
+                Math.round(bytes / StripeLayout.ONE_STRIPE_BYTES), 2, STRIPES_IN_FLIGHT_MAX);
     }
 
     private static void require(boolean condition, String name, long value, String expected) {

@@ -2,44 +2,33 @@ package io.cyxcloud.ingest.core;
 
 import static io.cyxcloud.ingest.core.ChunkPlan.SEGMENT_BYTES;
 
-import java.util.ArrayList;
-import java.util.List;
-
 /**
- * Describes the byte layout of one chunk. The plaintext is split into segments, and each segment is
- * encrypted and followed by a tag. The concatenated segments are split into k equal data shards.
- * The last shard is padded with zeros, or ends with the label shown in {@link LabelFooter}.
+ * Describes the bytes of a stream's chunk. The plaintext is split into segments, and each segment
+ * is encrypted and followed by a tag. The chunk ends with padding and the label shown in {@link
+ * LabelFooter}. {@link StripeLayout} maps these bytes to shards.
  *
  * <pre>
  * plaintext  | 65536 | 65536 | 65536 | rest |
  * encrypted  | 65552 | 65552 | 65552 | rest + 16 |
- * shards     |   shard 0  |   shard 1  |  shard 2 ..000|      k = 3
  * </pre>
  *
  * @param plainBytes the plaintext length of the chunk, at least 1
- * @param dataShards k
- * @param tailBytes the length of the label and footer after the segments; 0 without a label
  */
-public record ChunkGeometry(int plainBytes, int dataShards, int tailBytes) {
+public record ChunkGeometry(int plainBytes) {
     /** The bytes that encryption adds to each segment. */
     public static final int TAG_BYTES = 16;
 
     public static final int ENCRYPTED_SEGMENT_BYTES = SEGMENT_BYTES + TAG_BYTES;
 
-    public ChunkGeometry {
-        if (plainBytes < 1
-                || plainBytes > ChunkPlan.CHUNK_SIZE_BYTES_MAX
-                || dataShards < 1
-                || tailBytes < 0) {
-            throw new IllegalArgumentException(
-                    "invalid chunk geometry: %d plaintext bytes, %d data shards, %d tail bytes"
-                            .formatted(plainBytes, dataShards, tailBytes));
-        }
-    }
+    /**
+     * Keeps a read of one shard, rounded to blocks, within the size that nodes take from a pool.
+     */
+    private static final int SHARD_READ_BYTES = 640 << 10;
 
-    /** Creates the geometry of a chunk without a label. */
-    public ChunkGeometry(int plainBytes, int dataShards) {
-        this(plainBytes, dataShards, 0);
+    public ChunkGeometry {
+        if (plainBytes < 1 || plainBytes > ChunkPlan.CHUNK_SIZE_BYTES_MAX) {
+            throw new IllegalArgumentException("invalid chunk of " + plainBytes + " bytes");
+        }
     }
 
     public int segmentCount() {
@@ -56,55 +45,40 @@ public record ChunkGeometry(int plainBytes, int dataShards, int tailBytes) {
         return plainBytes + segmentCount() * TAG_BYTES;
     }
 
-    /** Returns the chunk length without padding. */
-    public int chunkBytes() {
-        return encryptedBytes() + tailBytes;
-    }
-
-    /** Returns the offset of segment {@code index} in the encrypted chunk. */
-    public int encryptedOffset(int index) {
-        return index * ENCRYPTED_SEGMENT_BYTES;
-    }
-
-    public int shardBytes() {
-        return Math.ceilDiv(chunkBytes(), dataShards);
-    }
-
-    /**
-     * Returns the index of the segment that contains the chunk's plaintext byte {@code
-     * plainOffset}.
-     */
+    /** Returns the index of the segment that contains a plaintext byte of the chunk. */
     public static int segmentOf(int plainOffset) {
         return plainOffset / SEGMENT_BYTES;
     }
 
-    /**
-     * Returns the shard ranges that hold the encrypted segments covering plaintext bytes {@code
-     * from} to {@code to} (exclusive). The ranges are in order, with at most one per shard.
-     */
-    public List<ShardRange> shardRanges(int from, int to) {
-        if (from < 0 || to <= from || to > plainBytes) {
-            throw new IndexOutOfBoundsException(from + ".." + to + " of " + plainBytes);
-        }
-        int last = segmentOf(to - 1);
-        int encryptedFrom = encryptedOffset(segmentOf(from));
-        int encryptedTo = encryptedOffset(last) + segmentPlainBytes(last) + TAG_BYTES;
-        return shardRanges(encryptedFrom, encryptedTo, shardBytes());
+    /** Returns the offset of the encrypted segment that contains a plaintext byte. */
+    public static int encryptedFrom(int plainOffset) {
+        return segmentOf(plainOffset) * ENCRYPTED_SEGMENT_BYTES;
+    }
+
+    /** Returns the end of the encrypted segment in which a plaintext range ends (exclusive). */
+    public int encryptedTo(int plainEnd) {
+        return encryptedFrom(plainEnd - 1) + segmentPlainBytes(segmentOf(plainEnd - 1)) + TAG_BYTES;
     }
 
     /**
-     * Returns the shard ranges that hold bytes {@code from} to {@code to} (exclusive) of the
-     * concatenated data shards.
+     * Returns where the first fetch of a plaintext range ends. A fetch covers a few stripes. If
+     * another follows, it ends with the last whole segment of a stripe, so that the ranges of its
+     * shards line up and a degraded read needs no others.
+     *
+     * @param continues whether the read continues after {@code to}
+     * @return more than {@code from}, and at most {@code to}
      */
-    public static List<ShardRange> shardRanges(int from, int to, int shardBytes) {
-        List<ShardRange> ranges = new ArrayList<>();
-        for (int at = from; at < to; ) {
-            int index = at / shardBytes;
-            int offset = at - index * shardBytes;
-            int length = Math.min(shardBytes - offset, to - at);
-            ranges.add(new ShardRange(index, offset, length));
-            at += length;
+    public int fetchEnd(StripeLayout layout, int from, int to, boolean continues) {
+        int stripeBytes = layout.stripeBytes();
+        int firstStripe = (encryptedFrom(from) + ENCRYPTED_SEGMENT_BYTES - 1) / stripeBytes;
+        int endMax =
+                (firstStripe + Math.max(1, SHARD_READ_BYTES / layout.cellBytes())) * stripeBytes;
+        int end = encryptedTo(to);
+        if (end <= endMax && (!continues || to == plainBytes)) {
+            return to;
         }
-        return ranges;
+        int stripeEnd = Math.min(endMax, end - end % stripeBytes);
+        int aligned = stripeEnd / ENCRYPTED_SEGMENT_BYTES * SEGMENT_BYTES;
+        return aligned > from ? Math.min(aligned, to) : to;
     }
 }

@@ -7,114 +7,74 @@ import io.cyxcloud.events.value.ChunkSizes;
  * KiB to 64 MiB. A stream shorter than one chunk becomes a single smaller chunk.
  */
 public sealed interface ChunkSizing {
-    /** Returns the sizes for a stream of known length. */
-    ChunkSizes ofLength(long lengthBytes);
+    /**
+     * Returns the sizes for a stream.
+     *
+     * @param lengthBytes negative if the length is not known in advance
+     * @param chunkSizeBytesMax the largest chunk whose shards a node accepts; a power of two
+     */
+    ChunkSizes sizes(long lengthBytes, int chunkSizeBytesMax);
 
-    /** Returns the sizes for a stream whose length is not known in advance. */
-    ChunkSizes ofUnknownLength();
-
-    /** Returns the largest chunk size that this policy produces. */
-    int chunkSizeBytesMax();
+    /**
+     * Returns the sizes to use instead of the planned ones, given how long the client took to send
+     * the first {@link StripeLayout#ONE_STRIPE_BYTES}. No chunk has been sent by then.
+     */
+    ChunkSizes forClientSpeed(ChunkSizes planned, long elapsedMs);
 
     /** Uses the same size for every chunk. */
     record Fixed(int chunkSizeBytes) implements ChunkSizing {
         public Fixed {
-            requireValid("chunk size", chunkSizeBytes);
-        }
-
-        @Override
-        public ChunkSizes ofLength(long lengthBytes) {
-            return ChunkSizes.uniform((int) Math.min(lengthBytes, chunkSizeBytes));
-        }
-
-        @Override
-        public ChunkSizes ofUnknownLength() {
-            return ChunkSizes.uniform(chunkSizeBytes);
-        }
-
-        @Override
-        public int chunkSizeBytesMax() {
-            return chunkSizeBytes;
-        }
-    }
-
-    /**
-     * Sizes chunks by the bandwidth-delay product of the path to the nodes, so that one chunk is in
-     * flight while the next is encoded. Aims for at most {@link #CHUNK_COUNT_MAX} chunks.
-     *
-     * <pre>
-     * bdp = bandwidth * latency
-     * chunks = clamp(length / bdp, 10, 1000)
-     * size = clamp(length / chunks, min, max), rounded up to a multiple of 64 KiB
-     * </pre>
-     *
-     * @param bandwidthBytesPerSecond the bandwidth of the path to the nodes
-     * @param latencyMs the response time of a node
-     * @param chunkSizeBytesMin the size below which extra requests cost more than the overlap gains
-     * @param chunkSizeBytesUnknown the initial size for a stream of unknown length; doubles every
-     *     64 chunks
-     */
-    record BandwidthDelay(
-            long bandwidthBytesPerSecond,
-            int latencyMs,
-            int chunkSizeBytesMin,
-            int chunkSizeBytesMax,
-            int chunkSizeBytesUnknown)
-            implements ChunkSizing {
-        public static final int CHUNK_COUNT_MIN = 10;
-        public static final int CHUNK_COUNT_MAX = 1000;
-
-        private static final long BANDWIDTH_MAX = 1L << 40;
-        private static final int LATENCY_MS_MAX = 10_000;
-
-        public BandwidthDelay {
-            requireValid("smallest chunk", chunkSizeBytesMin);
-            requireValid("largest chunk", chunkSizeBytesMax);
-            requireValid("first chunk", chunkSizeBytesUnknown);
-            boolean valid =
-                    chunkSizeBytesMin <= chunkSizeBytesMax
-                            && bandwidthBytesPerSecond >= 1000
-                            && bandwidthBytesPerSecond <= BANDWIDTH_MAX
-                            && latencyMs >= 1
-                            && latencyMs <= LATENCY_MS_MAX;
-            if (!valid) {
+            if (chunkSizeBytes < ChunkPlan.CHUNK_SIZE_BYTES_MIN
+                    || chunkSizeBytes > ChunkPlan.CHUNK_SIZE_BYTES_MAX
+                    || chunkSizeBytes % ChunkPlan.SEGMENT_BYTES != 0) {
                 throw new IllegalArgumentException(
-                        "invalid chunk sizing: %d to %d bytes per chunk, %d bytes per second, %d ms latency"
-                                .formatted(
-                                        chunkSizeBytesMin,
-                                        chunkSizeBytesMax,
-                                        bandwidthBytesPerSecond,
-                                        latencyMs));
+                        "chunk size %d: expected a multiple of 65536 from 262144 to 67108864"
+                                .formatted(chunkSizeBytes));
             }
         }
 
         @Override
-        public ChunkSizes ofLength(long lengthBytes) {
-            long productBytes = Math.max(1, bandwidthBytesPerSecond / 1000 * latencyMs);
-            long chunks = Math.clamp(lengthBytes / productBytes, CHUNK_COUNT_MIN, CHUNK_COUNT_MAX);
-            long segments = Math.ceilDiv(lengthBytes, chunks * ChunkPlan.SEGMENT_BYTES);
-            int size =
-                    Math.clamp(
-                            segments * ChunkPlan.SEGMENT_BYTES,
-                            chunkSizeBytesMin,
-                            chunkSizeBytesMax);
-            return ChunkSizes.uniform((int) Math.min(lengthBytes, size));
+        public ChunkSizes sizes(long lengthBytes, int chunkSizeBytesMax) {
+            int size = Math.min(chunkSizeBytes, chunkSizeBytesMax);
+            return ChunkSizes.uniform(lengthBytes < 0 ? size : (int) Math.min(lengthBytes, size));
         }
 
         @Override
-        public ChunkSizes ofUnknownLength() {
-            int first = Math.min(chunkSizeBytesUnknown, chunkSizeBytesMax);
-            return new ChunkSizes(first, first * Integer.highestOneBit(chunkSizeBytesMax / first));
+        public ChunkSizes forClientSpeed(ChunkSizes planned, long elapsedMs) {
+            return planned;
         }
     }
 
-    private static void requireValid(String name, int bytes) {
-        if (bytes < ChunkPlan.CHUNK_SIZE_BYTES_MIN
-                || bytes > ChunkPlan.CHUNK_SIZE_BYTES_MAX
-                || bytes % ChunkPlan.SEGMENT_BYTES != 0) {
-            throw new IllegalArgumentException(
-                    "%s %d: expected a multiple of 65536 from 262144 to 67108864"
-                            .formatted(name, bytes));
+    /**
+     * Uses chunks of 32 MiB. Two kinds of streams start with smaller chunks, which double as shown
+     * in {@link ChunkSizes}: one of unknown length, because nodes reserve space for a whole shard,
+     * and one from a slow client, which would keep an upload open on every node for many minutes.
+     *
+     * @param slowClientMs a client is slow if its first MiB takes at least this long
+     */
+    record Adaptive(long slowClientMs) implements ChunkSizing {
+        /** A slow client sends at most 100 KiB/s, and would need five minutes for a chunk. */
+        public static final Adaptive DEFAULT = new Adaptive(10_000);
+
+        /** Larger chunks save little more, and leave room for few repairs at a time. */
+        private static final int CHUNK_BYTES = 32 << 20;
+
+        private static final int UNKNOWN_LENGTH_CHUNK_BYTES = 4 << 20;
+
+        @Override
+        public ChunkSizes sizes(long lengthBytes, int chunkSizeBytesMax) {
+            int size = Math.min(CHUNK_BYTES, chunkSizeBytesMax);
+            return lengthBytes < 0
+                    ? new ChunkSizes(Math.min(UNKNOWN_LENGTH_CHUNK_BYTES, size), size)
+                    : ChunkSizes.uniform((int) Math.min(lengthBytes, size));
+        }
+
+        @Override
+        public ChunkSizes forClientSpeed(ChunkSizes planned, long elapsedMs) {
+            int first = StripeLayout.ONE_STRIPE_BYTES;
+            return elapsedMs < slowClientMs || planned.firstBytes() <= first
+                    ? planned
+                    : new ChunkSizes(first, Integer.highestOneBit(planned.largestBytes()));
         }
     }
 }

@@ -58,4 +58,16 @@ public final class SliceCursor {
         remainingBytes -= to - from;
         return new ChunkSlice(streamIndex, chunk, from, to);
     }
+
+    /** Returns whether another slice follows. */
+    public boolean hasNext() {
+        return remainingBytes > 0;
+    }
+
+    /** Ends the latest slice earlier, so that the next one starts at {@code to}. */
+    public ChunkSlice shorten(ChunkSlice latest, int to) {
+        at -= latest.to() - to;
+        remainingBytes += latest.to() - to;
+        return new ChunkSlice(latest.streamIndex(), latest.chunkIndex(), latest.from(), to);
+    }
 }

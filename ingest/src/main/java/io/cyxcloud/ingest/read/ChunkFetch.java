@@ -1,7 +1,6 @@
 package io.cyxcloud.ingest.read;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
-import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CodeFamily;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.ShardId;
@@ -9,180 +8,147 @@ import io.cyxcloud.ingest.core.ShardRange;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.netty.buffer.ByteBuf;
-import io.netty.util.ReferenceCountUtil;
 import java.io.InterruptedIOException;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Fetches shard ranges of one chunk. If a shard is missing, corrupt or slow, its range is
- * reconstructed from the same offsets of other shards. One virtual thread runs the fetch and owns
- * its state. Responses arrive through a mailbox.
+ * reconstructed from the same offsets of other shards. {@link #start} sends the reads, and {@link
+ * #await} handles their outcomes on the calling thread. Not thread-safe.
  *
  * <p>A range is satisfied when its own bytes have arrived, or when the code family can reconstruct
  * it from the ranges received. If a range is not satisfied and no timely read of its own shard is
  * in flight, the fetch reads as many other shards as needed. A failed read of a shard is never
  * retried on the same node, so the fetch always terminates.
  */
-public final class ChunkFetch implements Runnable {
+public final class ChunkFetch {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkFetch.class);
 
-    /** An in-flight read. {@code late} is set once the read has been hedged. */
-    private static final class Read {
-        final ShardRange range;
-        final NodeInfo node;
-        final long startedNanos;
-        final CompletableFuture<ByteBuf> future;
-        boolean late;
-
-        Read(ShardRange range, NodeInfo node, CompletableFuture<ByteBuf> future) {
-            this.range = range;
-            this.node = node;
-            this.startedNanos = System.nanoTime();
-            this.future = future;
-        }
-    }
-
     private record Piece(ShardRange range, ByteBuf bytes) {}
-
-    /** The bytes or the failure of a read. If both are null, the fetch was cancelled. */
-    private record Response(
-            @Nullable Read read, @Nullable ByteBuf bytes, @Nullable Throwable failure) {}
 
     private final ChunkLocation location;
     private final List<ShardRange> neededRanges;
     private final ShardSources sources;
     private final ReaderDependencies parts;
     private final CodeFamily family;
-
-    private final Mailbox<Response> mailbox = new Mailbox<>();
-    private final CompletableFuture<ChunkPieces> result = new CompletableFuture<>();
-    private boolean delivered; // accessed only by the calling thread
-    private final List<Read> inFlight = new ArrayList<>();
+    private final ShardReads reads;
     private final List<Piece> pieces = new ArrayList<>();
+    private final Set<ShardSources.Copy> failed = new HashSet<>();
 
-    /**
-     * Creates a fetch.
-     *
-     * @param neededRanges ranges of distinct shards, in shard order
-     * @param bad shards that must not be read
-     */
-    public ChunkFetch(
-            ChunkLocation location,
-            List<ShardRange> neededRanges,
-            Set<ShardSources.Excluded> bad,
-            ReaderDependencies parts) {
-        this.location = location;
-        this.neededRanges = List.copyOf(neededRanges);
-        this.sources = new ShardSources(location, parts.directory(), bad);
+    /** The needed ranges that were known at the start to need reconstruction. */
+    private final List<ShardRange> unavailable = new ArrayList<>();
+
+    private ChunkFetch(
+            ShardSources sources, List<ShardRange> neededRanges, ReaderDependencies parts) {
+        this.location = sources.location();
+        this.neededRanges = neededRanges;
+        this.sources = sources;
         this.parts = parts;
         this.family = location.scheme().family();
+        this.reads = new ShardReads(location.chunk(), parts);
     }
 
     /**
-     * Returns the most memory that a fetch of these ranges can use: the widest range from every
-     * shard.
+     * Starts a fetch, which the caller must await or cancel.
+     *
+     * @param neededRanges ranges of distinct shards, in shard order
      */
+    public static ChunkFetch start(
+            ShardSources sources, List<ShardRange> neededRanges, ReaderDependencies parts) {
+        ChunkFetch fetch = new ChunkFetch(sources, neededRanges, parts);
+        try {
+            fetch.startReads();
+            return fetch;
+        } catch (Throwable e) {
+            fetch.cancel();
+            throw e;
+        }
+    }
+
+    /** Returns the memory to reserve for a fetch: the widest range from every shard. */
     public static long bytesMax(ChunkLocation location, List<ShardRange> neededRanges) {
-        int widest = neededRanges.stream().mapToInt(ShardRange::length).max().orElse(0);
+        int widest = 0;
+        for (ShardRange range : neededRanges) {
+            widest = Math.max(widest, range.length());
+        }
         return (long) widest * location.scheme().totalShards();
     }
 
-    public ChunkFetch start() {
-        var _ = Thread.ofVirtual().name("fetch-" + chunk()).start(this);
-        return this;
-    }
-
     /**
-     * Waits for the bytes, which the caller must close. The caller must cancel the fetch even if
-     * this method throws because of an interrupt.
+     * Waits for the bytes, which the caller must close. May be called once.
      *
      * @throws IngestException {@code UNREADABLE} if too few shards are reachable
      */
-    public ChunkPieces await() throws InterruptedIOException {
+    public FetchedRanges await() throws InterruptedIOException {
         try {
-            ChunkPieces pieces = result.get();
-            delivered = true;
-            return pieces;
+            while (!isSatisfied()) {
+                if (reads.inFlight().isEmpty()) {
+                    throw unreadable();
+                }
+                for (ShardReads.Response response : reads.await()) {
+                    accept(response);
+                }
+                if (!isSatisfied()) {
+                    neededRanges.forEach(this::ensureReadsFor);
+                }
+            }
+            return assemble();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while reading shards");
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException cause
-                    ? cause
-                    : new IllegalStateException("chunk fetch failed unexpectedly", e.getCause());
-        }
-    }
-
-    /**
-     * Stops the fetch asynchronously and releases the received bytes, unless {@link #await} has
-     * already returned them.
-     */
-    public void cancel() {
-        if (delivered) {
-            return;
-        }
-        mailbox.offer(new Response(null, null, null));
-        var _ =
-                result.whenComplete((fetched, e) -> {
-                    if (fetched != null) {
-                        fetched.close();
-                    }
-                });
-    }
-
-    @Override
-    public void run() {
-        try {
-            while (!neededRanges.stream().allMatch(this::isSatisfied)) {
-                neededRanges.forEach(this::ensureReadsFor);
-                if (inFlight.isEmpty()) {
-                    throw unreadable();
-                }
-                long lateNanos = parts.latency().hedgeDelayNanos();
-                Response response = mailbox.poll(lateNanos);
-                if (response == null) {
-                    long now = System.nanoTime();
-                    inFlight.forEach(read -> read.late |= now - read.startedNanos >= lateNanos);
-                } else if (!accept(response)) {
-                    throw new IngestException(
-                            IngestException.Kind.UNREADABLE,
-                            "the read of " + chunk() + " was cancelled");
-                }
-            }
-            result.complete(assemble());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            result.completeExceptionally(e);
-        } catch (IngestException e) {
-            result.completeExceptionally(e);
-        } catch (RuntimeException | Error e) {
-            LOG.error("fetch of {} failed unexpectedly", chunk(), e);
-            result.completeExceptionally(e);
         } finally {
-            for (Response rest : mailbox.close()) {
-                ReferenceCountUtil.safeRelease(rest.bytes());
-            }
-            pieces.forEach(piece -> piece.bytes().release());
-            inFlight.forEach(read -> read.future.cancel(false)); // the results are no longer needed
+            cancel();
         }
     }
 
-    private boolean isSatisfied(ShardRange needed) {
-        return direct(needed) != null
-                || family.sources(needed.index(), otherShardsCovering(needed), new BitSet())
-                        .isPresent();
+    /** Stops the fetch and releases the bytes that {@link #await} has not returned. Idempotent. */
+    public void cancel() {
+        reads.close();
+        for (Piece piece : pieces) {
+            piece.bytes().release();
+        }
+        pieces.clear();
+    }
+
+    private void startReads() {
+        @Nullable NodeInfo[] nodes = new @Nullable NodeInfo[neededRanges.size()];
+        for (int i = 0; i < nodes.length; i++) {
+            nodes[i] = sources.best(neededRanges.get(i).index(), true, failed);
+            if (nodes[i] == null) {
+                unavailable.add(neededRanges.get(i));
+            }
+        }
+        for (int i = 0; i < nodes.length; i++) {
+            var _ = read(neededRanges.get(i), nodes[i]);
+        }
+        for (ShardRange needed : unavailable) {
+            ensureReadsFor(needed);
+        }
+    }
+
+    private boolean isSatisfied() {
+        for (ShardRange needed : neededRanges) {
+            if (direct(needed) == null && (pieces.isEmpty() || !isReconstructible(needed))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isReconstructible(ShardRange needed) {
+        return family.sources(needed.index(), otherShardsCovering(needed), new BitSet())
+                .isPresent();
     }
 
     /** Returns the piece read from the range's own shard, or null if it has not arrived. */
@@ -211,21 +177,20 @@ public final class ChunkFetch implements Runnable {
      * Starts enough reads to satisfy the range, assuming that every read that is not late succeeds.
      */
     private void ensureReadsFor(ShardRange needed) {
-        if (direct(needed) != null || isReading(needed.index(), needed)) {
-            return;
-        }
-        if (start(needed, sources.likely(needed.index()))) {
+        if (direct(needed) != null) {
             return;
         }
         BitSet expected = otherShardsCovering(needed);
-        for (Read read : inFlight) {
-            if (!read.late && read.range.spans(needed) && read.range.index() != needed.index()) {
+        for (ShardReads.Read read : reads.inFlight()) {
+            if (!read.late && read.range.spans(needed)) {
                 expected.set(read.range.index());
             }
         }
-        if (!startOthers(needed, expected, sources::likely)
-                && !start(needed, sources.unlikely(needed.index()))) {
-            startOthers(needed, expected, sources::unlikely);
+        if (!expected.get(needed.index())
+                && !read(needed, sources.best(needed.index(), true, failed))
+                && !readOthers(needed, expected, true)
+                && !read(needed, sources.best(needed.index(), false, failed))) {
+            var _ = readOthers(needed, expected, false);
         }
     }
 
@@ -233,124 +198,126 @@ public final class ChunkFetch implements Runnable {
      * Reads enough additional shards to satisfy the range together with the expected ones. If no
      * set is enough, reads all candidates and returns false.
      */
-    private boolean startOthers(
-            ShardRange needed, BitSet expected, IntFunction<@Nullable NodeInfo> nodes) {
+    private boolean readOthers(ShardRange needed, BitSet expected, boolean likely) {
         BitSet candidates = new BitSet();
         for (int index = 0; index < family.totalShards(); index++) {
-            NodeInfo node = nodes.apply(index);
+            NodeInfo node = sources.best(index, likely, failed);
             candidates.set(index, node != null && !isRequested(needed.ofShard(index), node));
         }
         candidates.clear(needed.index());
         Optional<BitSet> enough = family.sources(needed.index(), expected, candidates);
         BitSet started = (BitSet) enough.orElse(candidates).clone();
         started.andNot(expected);
-        started.stream().forEach(index -> start(needed.ofShard(index), nodes.apply(index)));
+        for (int index = started.nextSetBit(0); index >= 0; index = started.nextSetBit(index + 1)) {
+            var _ = read(needed.ofShard(index), sources.best(index, likely, failed));
+        }
         expected.or(started);
         return enough.isPresent();
     }
 
-    private boolean isReading(int index, ShardRange columns) {
-        return inFlight.stream()
-                .anyMatch(read ->
-                        !read.late && read.range.index() == index && read.range.spans(columns));
-    }
-
-    /** Starts a read, unless the node is null or the same read is already in flight. */
-    private boolean start(ShardRange range, @Nullable NodeInfo node) {
+    /**
+     * Starts a read, unless the node is null or the same read is already in flight. A range is
+     * widened to the unavailable ranges that it mostly covers, so that one read serves them all.
+     */
+    private boolean read(ShardRange range, @Nullable NodeInfo node) {
         if (node == null || isRequested(range, node)) {
             return false;
         }
-        ShardId shard = new ShardId(chunk(), range.index());
-        var future = parts.transport().get(node, shard, range.offset(), range.length());
-        Read read = new Read(range, node, future);
-        inFlight.add(read);
-        var _ =
-                future.whenComplete((bytes, e) -> {
-                    if (!mailbox.offer(new Response(read, bytes, e))) {
-                        ReferenceCountUtil.safeRelease(bytes);
-                    }
-                });
+        int offset = range.offset();
+        int end = range.end();
+        for (ShardRange other : unavailable) {
+            int overlap =
+                    Math.min(range.end(), other.end()) - Math.max(range.offset(), other.offset());
+            if (overlap > other.length() / 2) {
+                offset = Math.min(offset, other.offset());
+                end = Math.max(end, other.end());
+            }
+        }
+        reads.start(new ShardRange(range.index(), offset, end - offset), node);
         return true;
     }
 
     private boolean isRequested(ShardRange range, NodeInfo node) {
-        return inFlight.stream()
-                .anyMatch(read ->
-                        read.node.equals(node)
-                                && read.range.index() == range.index()
-                                && read.range.spans(range));
+        for (ShardReads.Read read : reads.inFlight()) {
+            if (read.range.index() == range.index()
+                    && read.range.spans(range)
+                    && read.node.id().equals(node.id())) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    /** Processes a response. Returns false if it is the cancellation signal. */
-    private boolean accept(Response response) {
-        Read read = response.read();
-        if (read == null) {
-            return false;
-        }
-        inFlight.remove(read);
+    private void accept(ShardReads.Response response) {
+        ShardReads.Read read = response.read();
         ByteBuf bytes = response.bytes();
         if (bytes != null) {
-            parts.latency().recordLatency(System.nanoTime() - read.startedNanos);
             pieces.add(new Piece(read.range, bytes));
-            return true;
+            return;
         }
-        report(read, response.failure());
-        sources.failed(read.range.index(), read.node);
-        return true;
+        var copy = new ShardSources.Copy(read.range.index(), read.node.id());
+        failed.add(copy);
+        sources.suspect(copy);
+        report(copy, response.failure());
     }
 
-    private void report(Read read, @Nullable Throwable failure) {
+    private void report(ShardSources.Copy copy, @Nullable Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
-        ShardId shard = new ShardId(chunk(), read.range.index());
-        LOG.debug("failed to read {} from {}", shard, read.node.id(), cause);
+        ShardId shard = new ShardId(location.chunk(), copy.index());
+        LOG.debug("failed to read {} from {}", shard, copy.node(), cause);
         if (cause instanceof ShardException e) {
             switch (e.failure()) {
-                case NOT_FOUND -> parts.reports().missing(shard, read.node.id());
+                case NOT_FOUND -> parts.reports().missing(shard, copy.node());
                 case CORRUPT ->
-                        parts.reports()
-                                .corrupt(shard, read.node.id(), String.valueOf(e.getMessage()));
+                        parts.reports().corrupt(shard, copy.node(), String.valueOf(e.getMessage()));
                 case BUSY, DISK_FULL, UNAVAILABLE, TIMEOUT, PROTOCOL, REJECTED -> {}
             }
         }
     }
 
-    /** Returns one buffer per needed range, either as received or reconstructed. */
-    private ChunkPieces assemble() {
-        List<ByteBuf> out = new ArrayList<>(neededRanges.size());
+    /** Returns the needed ranges, either as received or reconstructed. */
+    private FetchedRanges assemble() {
+        FetchedRanges out = new FetchedRanges(family.totalShards(), receivedShards());
         try {
             for (ShardRange needed : neededRanges) {
                 Piece piece = direct(needed);
-                out.add(piece != null ? columns(piece, needed).retainedSlice() : rebuild(needed));
+                if (piece != null) {
+                    out.put(needed, columns(piece, needed).retain());
+                } else if (!out.has(needed.index())) {
+                    reconstruct(needed, out);
+                }
             }
-            return new ChunkPieces(neededRanges, out, receivedShards());
+            return out;
         } catch (Throwable e) {
-            out.forEach(ByteBuf::release);
+            out.close();
             throw e;
         }
     }
 
-    private ByteBuf rebuild(ShardRange needed) {
-        @Nullable MemorySegment[] shards =
-                new @Nullable MemorySegment[location.scheme().totalShards()];
+    /** Reconstructs a range, and in the same pass all missing ranges with the same offsets. */
+    private void reconstruct(ShardRange first, FetchedRanges out) {
+        @Nullable MemorySegment[] shards = new @Nullable MemorySegment[family.totalShards()];
         for (Piece piece : pieces) {
-            if (piece.range().spans(needed)) {
+            if (piece.range().spans(first)) {
                 shards[piece.range().index()] =
-                        MemorySegment.ofBuffer(columns(piece, needed).nioBuffer());
+                        MemorySegment.ofBuffer(columns(piece, first).nioBuffer());
             }
         }
-        ByteBuf rebuilt = parts.workspace().buffer(needed.length());
-        try {
-            rebuilt.writerIndex(needed.length());
-            MemorySegment[] outputs = {MemorySegment.ofBuffer(rebuilt.nioBuffer())};
-            parts.workspace()
-                    .code(location.scheme())
-                    .reconstruct(shards, new int[] {needed.index()}, outputs);
-            return rebuilt;
-        } catch (Throwable e) {
-            rebuilt.release();
-            throw e;
+        int[] indexes = new int[neededRanges.size()];
+        MemorySegment[] outputs = new MemorySegment[indexes.length];
+        int count = 0;
+        for (ShardRange needed : neededRanges) {
+            if (shards[needed.index()] == null && needed.spans(first) && first.spans(needed)) {
+                ByteBuf rebuilt = parts.workspace().buffer(needed.length());
+                out.put(needed, rebuilt.writerIndex(needed.length()));
+                indexes[count] = needed.index();
+                outputs[count++] = MemorySegment.ofBuffer(rebuilt.nioBuffer());
+            }
         }
+        parts.workspace()
+                .code(location.scheme())
+                .reconstruct(shards, Arrays.copyOf(indexes, count), Arrays.copyOf(outputs, count));
     }
 
     /** Returns an unretained slice of the piece that covers the range. */
@@ -360,28 +327,27 @@ public final class ChunkFetch implements Runnable {
                 bytes.readerIndex() + needed.offset() - piece.range().offset(), needed.length());
     }
 
-    /** Returns the indexes of the shards from which bytes were received. */
-    private List<Integer> receivedShards() {
-        return pieces.stream().map(piece -> piece.range().index()).distinct().sorted().toList();
+    private BitSet receivedShards() {
+        BitSet received = new BitSet();
+        for (Piece piece : pieces) {
+            received.set(piece.range().index());
+        }
+        return received;
     }
 
     private IngestException unreadable() {
-        int receivedCount = receivedShards().size();
+        int receivedCount = receivedShards().cardinality();
         int k = location.scheme().readQuorum();
         return new IngestException(
                 IngestException.Kind.UNREADABLE,
                 "chunk %d of %s: %d of %d shards are readable, %s"
                         .formatted(
-                                chunk().index(),
-                                chunk().stream(),
+                                location.chunk().index(),
+                                location.chunk().stream(),
                                 receivedCount,
                                 family.totalShards(),
                                 receivedCount < k
                                         ? k + " are needed"
                                         : "which " + family.label() + " cannot decode"));
-    }
-
-    private ChunkId chunk() {
-        return location.chunk();
     }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
  * be requested in ascending order. Not thread-safe.
  */
 final class ChunkLocator {
-    /** With 4 MiB chunks, this is one query per 256 MiB and a response of about 64 KiB. */
+    /** With 32 MiB chunks, this is one query per 2 GiB and a response of about 64 KiB. */
     private static final int BATCH = 64;
 
     private final ChunkDirectory directory;

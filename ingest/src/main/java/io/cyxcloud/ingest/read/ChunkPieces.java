@@ -1,71 +1,48 @@
 package io.cyxcloud.ingest.read;
 
-import io.cyxcloud.ingest.core.ShardRange;
+import io.cyxcloud.ingest.core.StripeLayout;
 import io.netty.buffer.ByteBuf;
-import io.netty.util.ReferenceCountUtil;
-import java.util.List;
 
-/**
- * The fetched bytes of a chunk, with one buffer per shard range. The buffers are in shard order, so
- * they form consecutive bytes of the encrypted chunk. Must be closed. Not thread-safe.
- */
+/** Presents fetched shard ranges as consecutive bytes of their chunk. Not thread-safe. */
 public final class ChunkPieces implements AutoCloseable {
-    private final List<ShardRange> ranges;
-    private final List<ByteBuf> pieces;
-    private final List<Integer> sources;
-    private boolean closed;
+    private final FetchedRanges ranges;
+    private final StripeLayout layout;
+    private final int from;
 
     /**
-     * Takes ownership of the pieces. Piece i holds the bytes of range i.
+     * Takes ownership of the ranges.
      *
-     * @param sources indexes of the shards from which bytes were received
+     * @param from the position of the first fetched byte in the chunk
      */
-    ChunkPieces(List<ShardRange> ranges, List<ByteBuf> pieces, List<Integer> sources) {
+    ChunkPieces(FetchedRanges ranges, StripeLayout layout, int from) {
         this.ranges = ranges;
-        this.pieces = pieces;
-        this.sources = sources;
+        this.layout = layout;
+        this.from = from;
     }
 
     /**
-     * Copies encrypted bytes into an array.
+     * Copies bytes to the start of an array.
      *
-     * @param offset relative to the first byte of the first range
+     * @param offset relative to the first fetched byte
      */
     public void copy(int offset, byte[] into, int length) {
-        int at = offset;
-        int done = 0;
-        for (int i = 0; done < length; i++) {
-            int size = ranges.get(i).length();
-            if (at < size) {
-                int part = Math.min(size - at, length - done);
-                ByteBuf piece = pieces.get(i);
-                piece.getBytes(piece.readerIndex() + at, into, done, part);
-                done += part;
-                at += part;
-            }
-            at -= size;
+        for (int done = 0; done < length; ) {
+            int position = from + offset + done;
+            int shard = layout.shardOf(position);
+            int count = Math.min(length - done, layout.bytesLeftInCell(position));
+            int at = layout.offsetInShard(shard, position) - ranges.offset(shard);
+            ByteBuf bytes = ranges.bytes(shard);
+            bytes.getBytes(bytes.readerIndex() + at, into, done, count);
+            done += count;
         }
     }
 
-    /** Returns piece {@code index} without retaining it. */
-    public ByteBuf piece(int index) {
-        return pieces.get(index);
-    }
-
-    /** Returns the indexes of all shards from which bytes were received, including unused ones. */
-    public List<Integer> sources() {
-        return sources;
-    }
-
     boolean isClosed() {
-        return closed;
+        return ranges.isClosed();
     }
 
     @Override
     public void close() {
-        if (!closed) {
-            closed = true;
-            pieces.forEach(ReferenceCountUtil::release);
-        }
+        ranges.close();
     }
 }

@@ -3,21 +3,14 @@ package io.cyxcloud.ingest.read;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.ShardId;
-import io.cyxcloud.ingest.core.ChunkGeometry;
 import io.cyxcloud.ingest.core.ShardRange;
+import io.cyxcloud.ingest.core.StripeLayout;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.shards.ByteBudget;
-import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,18 +44,16 @@ public final class ChunkReader {
      */
     public <T> T read(ChunkLocation location, int offset, int lengthBytes, Verifier<T> verifier)
             throws IOException {
-        List<ShardRange> ranges =
-                ranges(
-                        location.scheme().dataShards(),
-                        location.shardSizeBytes(),
-                        offset,
-                        lengthBytes);
+        var layout =
+                StripeLayout.ofOneStripe(location.scheme().dataShards(), location.shardSizeBytes());
+        List<ShardRange> ranges = ranges(layout, offset, lengthBytes);
+        var sources = new ShardSources(location, parts.directory());
         try (ByteBudget.Lease _ =
                 parts.workspace().budget().acquire(ChunkFetch.bytesMax(location, ranges))) {
-            T result = fetch(location, ranges, Set.of(), verifier);
+            T result = fetch(sources, layout, ranges, offset, verifier);
             if (result == null) {
-                Set<ShardSources.Excluded> bad = new CorruptShardFinder(parts).badShards(location);
-                result = fetch(location, ranges, bad, verifier);
+                new CorruptShardFinder(parts).excludeCorrupt(sources);
+                result = fetch(sources, layout, ranges, offset, verifier);
             }
             if (result == null) {
                 throw new IngestException(
@@ -91,65 +82,57 @@ public final class ChunkReader {
             int lengthBytes,
             Verifier<T> verifier)
             throws IOException {
-        List<ShardRange> ranges = ranges(dataNodes.size(), shardSizeBytes, offset, lengthBytes);
+        var layout = StripeLayout.ofOneStripe(dataNodes.size(), shardSizeBytes);
+        List<ShardRange> ranges = ranges(layout, offset, lengthBytes);
         for (ShardRange range : ranges) {
             if (!dataNodes.get(range.index()).health().isResponsive()) {
                 return null;
             }
         }
-        List<CompletableFuture<ByteBuf>> reads = new ArrayList<>(ranges.size());
-        try (ByteBudget.Lease _ = parts.workspace().budget().acquire(lengthBytes)) {
-            long startNanos = System.nanoTime();
+        ShardReads reads = new ShardReads(chunk, parts);
+        FetchedRanges fetched = new FetchedRanges(dataNodes.size(), new BitSet());
+        try (ByteBudget.Lease _ = parts.workspace().budget().acquire(lengthBytes);
+                ChunkPieces pieces = new ChunkPieces(fetched, layout, offset)) {
             for (ShardRange range : ranges) {
-                NodeInfo node = dataNodes.get(range.index());
-                ShardId shard = new ShardId(chunk, range.index());
-                reads.add(parts.transport().get(node, shard, range.offset(), range.length()));
+                reads.start(range, dataNodes.get(range.index()));
             }
-            long deadlineNanos = startNanos + parts.latency().hedgeDelayNanos();
-            List<ByteBuf> pieces = new ArrayList<>(ranges.size());
-            for (CompletableFuture<ByteBuf> read : reads) {
-                pieces.add(read.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
+            int receivedCount = 0;
+            for (ShardReads.Response response : reads.await()) {
+                if (response.bytes() != null) {
+                    fetched.put(response.read().range, response.bytes());
+                    receivedCount++;
+                }
             }
-            parts.latency().recordLatency(System.nanoTime() - startNanos);
-            return verifier.verify(new ChunkPieces(ranges, pieces, List.of()));
-        } catch (ExecutionException | TimeoutException e) {
-            return null;
+            return receivedCount == ranges.size() ? verifier.verify(pieces) : null;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while reading shards");
         } finally {
-            for (CompletableFuture<ByteBuf> read : reads) {
-                if (!read.cancel(false) && !read.isCompletedExceptionally()) {
-                    read.resultNow().release();
-                }
-            }
+            reads.close();
         }
     }
 
     private <T> @Nullable T fetch(
-            ChunkLocation location,
+            ShardSources sources,
+            StripeLayout layout,
             List<ShardRange> ranges,
-            Set<ShardSources.Excluded> bad,
+            int offset,
             Verifier<T> verifier)
             throws IOException {
-        ChunkFetch fetch = new ChunkFetch(location, ranges, bad, parts).start();
-        try (ChunkPieces pieces = fetch.await()) {
+        FetchedRanges fetched = ChunkFetch.start(sources, ranges, parts).await();
+        try (ChunkPieces pieces = new ChunkPieces(fetched, layout, offset)) {
             return verifier.verify(pieces);
-        } finally {
-            fetch.cancel();
         }
     }
 
-    private static List<ShardRange> ranges(
-            int shardCount, int shardBytes, int offset, int lengthBytes) {
-        if (offset < 0
-                || lengthBytes < 1
-                || (long) offset + lengthBytes > (long) shardCount * shardBytes) {
+    private static List<ShardRange> ranges(StripeLayout layout, int offset, int lengthBytes) {
+        if (offset < 0 || lengthBytes < 1 || lengthBytes > layout.paddedBytes() - offset) {
             throw new IngestException(
                     IngestException.Kind.CORRUPT,
                     "%d bytes at offset %d are not within %d shards of %d bytes"
-                            .formatted(lengthBytes, offset, shardCount, shardBytes));
+                            .formatted(
+                                    lengthBytes, offset, layout.dataShards(), layout.shardBytes()));
         }
-        return ChunkGeometry.shardRanges(offset, offset + lengthBytes, shardBytes);
+        return layout.ranges(offset, offset + lengthBytes);
     }
 }

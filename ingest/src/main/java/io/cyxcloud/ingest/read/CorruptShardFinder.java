@@ -2,13 +2,11 @@ package io.cyxcloud.ingest.read;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.ShardId;
-import io.cyxcloud.shardstore.hash.Blake3;
+import io.cyxcloud.ingest.shards.ShardScan;
 import io.cyxcloud.shardstore.protocol.ShardStat;
-import io.netty.buffer.ByteBuf;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 
 /**
@@ -23,30 +21,24 @@ final class CorruptShardFinder {
         this.parts = parts;
     }
 
-    /** Reports and returns the shards that do not match their recorded hash. */
-    Set<ShardSources.Excluded> badShards(ChunkLocation location) {
-        Set<ShardSources.Excluded> bad = new HashSet<>();
+    /** Reports the shards that do not match their recorded hash, and excludes them. */
+    void excludeCorrupt(ShardSources sources) {
+        ChunkLocation location = sources.location();
         for (ShardLocation shard : location.shards()) {
-            parts.directory()
-                    .node(shard.node())
-                    .filter(node -> !matches(location, shard, node))
-                    .ifPresent(
-                            node -> bad.add(new ShardSources.Excluded(shard.index(), node.id())));
+            NodeInfo node = parts.directory().node(shard.node()).orElse(null);
+            if (node != null && !matches(location, shard, node)) {
+                sources.exclude(new ShardSources.Copy(shard.index(), node.id()));
+            }
         }
-        return bad;
     }
 
     private boolean matches(ChunkLocation location, ShardLocation shard, NodeInfo node) {
         ShardId id = new ShardId(location.chunk(), shard.index());
         try {
             ShardStat stat = parts.transport().stat(node, id).join();
-            ByteBuf bytes = parts.transport().get(node, id, 0, location.shardSizeBytes()).join();
-            try {
-                if (Blake3.hash(bytes.nioBuffer()).equals(stat.blake3())) {
-                    return true;
-                }
-            } finally {
-                bytes.release();
+            Bytes hash = ShardScan.hash(parts.transport(), node, id, location.shardSizeBytes());
+            if (hash.equals(stat.blake3())) {
+                return true;
             }
         } catch (CompletionException e) {
             return true; // nothing to compare; the fetch will use another source

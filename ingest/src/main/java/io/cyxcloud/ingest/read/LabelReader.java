@@ -2,12 +2,11 @@ package io.cyxcloud.ingest.read;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.object.StreamLabel;
-import io.cyxcloud.ingest.core.ChunkGeometry;
 import io.cyxcloud.ingest.core.LabelFooter;
+import io.cyxcloud.ingest.core.StripeLayout;
 import io.cyxcloud.ingest.keys.LabelCipher;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.Set;
 
 /** Reads the stream labels stored in chunks, for recovery after metadata is lost. Thread-safe. */
 public final class LabelReader {
@@ -53,13 +52,13 @@ public final class LabelReader {
 
     private byte[] bytes(ChunkLocation location, int from, int length) throws IOException {
         byte[] bytes = new byte[length];
-        var ranges = ChunkGeometry.shardRanges(from, from + length, location.shardSizeBytes());
-        ChunkFetch fetch = new ChunkFetch(location, ranges, Set.of(), parts).start();
-        try (ChunkPieces pieces = fetch.await()) {
+        var layout =
+                StripeLayout.ofStream(location.scheme().dataShards(), location.shardSizeBytes());
+        var sources = new ShardSources(location, parts.directory());
+        ChunkFetch fetch = ChunkFetch.start(sources, layout.ranges(from, from + length), parts);
+        try (ChunkPieces pieces = new ChunkPieces(fetch.await(), layout, from)) {
             pieces.copy(0, bytes, length);
             return bytes;
-        } finally {
-            fetch.cancel();
         }
     }
 }

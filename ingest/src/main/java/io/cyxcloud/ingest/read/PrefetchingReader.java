@@ -72,6 +72,6 @@ public final class PrefetchingReader implements StreamReader {
     @Override
     public void read(List<StreamManifest> streams, long offset, long length, BodySink sink)
             throws IOException {
-        new RangeRead(streams, offset, length, config.chunksInFlightMax(), keys, parts).run(sink);
+        new RangeRead(streams, offset, length, config, keys, parts).run(sink);
     }
 }

@@ -3,41 +3,51 @@ package io.cyxcloud.ingest.read;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.ingest.api.BodySink;
+import io.cyxcloud.ingest.api.IngestConfig;
 import io.cyxcloud.ingest.core.ChunkGeometry;
 import io.cyxcloud.ingest.core.ChunkPlan;
 import io.cyxcloud.ingest.core.ChunkSlice;
 import io.cyxcloud.ingest.core.ReadSliceSizer;
 import io.cyxcloud.ingest.core.ShardRange;
 import io.cyxcloud.ingest.core.SliceCursor;
+import io.cyxcloud.ingest.core.StripeLayout;
 import io.cyxcloud.ingest.crypto.KeyProvider;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.shards.ByteBudget;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Performs one range read. A few chunks are prefetched while the calling thread decrypts the first
+ * Performs one range read. A few slices are prefetched while the calling thread decrypts the first
  * and writes it to the sink. That thread owns all state.
  *
- * <p>Only the first chunk waits for memory. Later chunks are prefetched only if memory is spare, so
+ * <p>Only the first slice waits for memory. Later slices are prefetched only if memory is spare, so
  * a read that waits for memory holds none. While memory is scarce, a read that is blocked on its
  * sink also releases its memory.
  */
 final class RangeRead {
-    private record PlannedChunk(
-            ChunkSlice slice, ChunkLocation location, List<ShardRange> ranges) {}
+    /** A fetch covers about this many stripes; see {@link ChunkGeometry#fetchEnd}. */
+    private static final int STRIPES_PER_SLICE = 4;
 
-    /** An in-flight chunk fetch and its memory reservation. */
-    private record Prefetch(PlannedChunk planned, ByteBudget.Lease lease, ChunkFetch fetch) {}
+    /** With its parity, a slice takes about a tenth of the memory budget at most. */
+    private static final int SLICE_BUDGET_DIVISOR = 16;
+
+    private record PlannedSlice(
+            ChunkSlice slice, ShardSources sources, StripeLayout layout, List<ShardRange> ranges) {}
+
+    /** An in-flight fetch and its memory reservation. */
+    private record Prefetch(PlannedSlice planned, ByteBudget.Lease lease, ChunkFetch fetch) {}
 
     private final List<StreamManifest> streams;
     private final List<ChunkPlan> plans;
     private final int prefetchesMax;
+    private final int sliceBytesMax;
     private final KeyProvider keys;
     private final ReaderDependencies parts;
     private final long offset;
@@ -47,18 +57,29 @@ final class RangeRead {
     private ChunkLocator locator;
     private long deliveredBytes;
     private final Deque<Prefetch> prefetches = new ArrayDeque<>();
-    private @Nullable PlannedChunk upcoming;
+    private @Nullable PlannedSlice upcoming;
+
+    /** The sources of the latest chunk, which remember its failed shards from slice to slice. */
+    private @Nullable ShardSources sources;
 
     RangeRead(
             List<StreamManifest> streams,
             long offset,
             long length,
-            int prefetchesMax,
+            IngestConfig config,
             KeyProvider keys,
             ReaderDependencies parts) {
         this.streams = List.copyOf(streams);
-        this.plans = streams.stream().map(s -> new ChunkPlan(s.sizes(), s.lengthBytes())).toList();
-        this.prefetchesMax = prefetchesMax;
+        this.plans = new ArrayList<>(streams.size());
+        for (StreamManifest stream : streams) {
+            plans.add(new ChunkPlan(stream.sizes(), stream.lengthBytes()));
+        }
+        this.prefetchesMax = 1 + Math.ceilDiv(config.stripesInFlightMax(), STRIPES_PER_SLICE);
+        this.sliceBytesMax =
+                Math.clamp(
+                        config.bytesInFlightMax() / SLICE_BUDGET_DIVISOR,
+                        0,
+                        ChunkPlan.CHUNK_SIZE_BYTES_MAX);
         this.keys = keys;
         this.parts = parts;
         this.offset = offset;
@@ -71,7 +92,7 @@ final class RangeRead {
     private void planRest() {
         cursor = new SliceCursor(plans, offset + deliveredBytes, length - deliveredBytes);
         locator = new ChunkLocator(parts.directory(), streams, plans, offset + length);
-        upcoming = plan();
+        upcoming = null;
     }
 
     void run(BodySink sink) throws IOException {
@@ -112,47 +133,73 @@ final class RangeRead {
 
     private void fetchAhead() throws InterruptedIOException {
         ByteBudget budget = parts.workspace().budget();
-        while (prefetches.size() < prefetchesMax && upcoming != null) {
-            long bytes = ChunkFetch.bytesMax(upcoming.location(), upcoming.ranges());
+        while (prefetches.size() < prefetchesMax && (upcoming != null || cursor.hasNext())) {
+            if (upcoming == null) {
+                if (!prefetches.isEmpty() && sliceSizer.sliceBytesMax() < sliceBytesMax) {
+                    return; // the client is slow, or its speed is not known yet
+                }
+                upcoming = plan();
+            }
+            long bytes = ChunkFetch.bytesMax(upcoming.sources().location(), upcoming.ranges());
             ByteBudget.Lease lease =
                     prefetches.isEmpty() ? budget.acquire(bytes) : budget.tryAcquireSpare(bytes);
             if (lease == null) {
                 return;
             }
-            prefetches.add(new Prefetch(upcoming, lease, fetch(upcoming, Set.of())));
-            upcoming = plan();
+            try {
+                prefetches.add(new Prefetch(upcoming, lease, fetch(upcoming)));
+            } catch (Throwable e) {
+                lease.close();
+                throw e;
+            }
+            upcoming = null;
         }
     }
 
-    private @Nullable PlannedChunk plan() {
-        ChunkSlice slice = cursor.next(sliceSizer.sliceBytesMax());
-        if (slice == null) {
-            return null;
-        }
+    private PlannedSlice plan() {
+        ChunkSlice slice =
+                Objects.requireNonNull(
+                        cursor.next(Math.min(sliceBytesMax, sliceSizer.sliceBytesMax())));
         ChunkLocation location = locator.locate(slice.streamIndex(), slice.chunkIndex());
-        int chunkBytes = plans.get(slice.streamIndex()).chunkLengthBytes(slice.chunkIndex());
-        int encryptedBytes = new ChunkGeometry(chunkBytes, 1).encryptedBytes();
-        int tailBytes = location.lengthBytes() - encryptedBytes;
-        if (tailBytes < 0) {
+        var geometry =
+                new ChunkGeometry(
+                        plans.get(slice.streamIndex()).chunkLengthBytes(slice.chunkIndex()));
+        if (location.lengthBytes() < geometry.encryptedBytes()) {
             throw new IngestException(
                     IngestException.Kind.CORRUPT,
                     "chunk %s has %d bytes according to its placement but %d according to its manifest"
-                            .formatted(location.chunk(), location.lengthBytes(), encryptedBytes));
+                            .formatted(
+                                    location.chunk(),
+                                    location.lengthBytes(),
+                                    geometry.encryptedBytes()));
         }
-        var geometry = new ChunkGeometry(chunkBytes, location.scheme().dataShards(), tailBytes);
-        return new PlannedChunk(slice, location, geometry.shardRanges(slice.from(), slice.to()));
+        if (sources == null || !sources.location().equals(location)) {
+            sources = new ShardSources(location, parts.directory());
+        }
+        var layout =
+                StripeLayout.ofStream(location.scheme().dataShards(), location.shardSizeBytes());
+        int to = geometry.fetchEnd(layout, slice.from(), slice.to(), cursor.hasNext());
+        List<ShardRange> ranges =
+                layout.ranges(ChunkGeometry.encryptedFrom(slice.from()), geometry.encryptedTo(to));
+        return new PlannedSlice(cursor.shorten(slice, to), sources, layout, ranges);
     }
 
-    private ChunkFetch fetch(PlannedChunk planned, Set<ShardSources.Excluded> bad) {
-        return new ChunkFetch(planned.location(), planned.ranges(), bad, parts).start();
+    private ChunkFetch fetch(PlannedSlice planned) {
+        return ChunkFetch.start(planned.sources(), planned.ranges(), parts);
+    }
+
+    private static ChunkPieces await(PlannedSlice planned, ChunkFetch fetch)
+            throws InterruptedIOException {
+        int from = ChunkGeometry.encryptedFrom(planned.slice().from());
+        return new ChunkPieces(fetch.await(), planned.layout(), from);
     }
 
     private void deliverFirst(SegmentDecryptor decryptor, BodySink sink) throws IOException {
         Prefetch head = prefetches.getFirst();
-        PlannedChunk planned = head.planned();
+        PlannedSlice planned = head.planned();
         ChunkSlice slice = planned.slice();
         int segment = ChunkGeometry.segmentOf(slice.from());
-        try (ChunkPieces pieces = head.fetch().await()) {
+        try (ChunkPieces pieces = await(planned, head.fetch())) {
             sink.onBackpressure(() -> releaseMemory(pieces));
             long startNs = System.nanoTime();
             segment = decryptor.decrypt(slice, pieces, segment, sink);
@@ -195,12 +242,10 @@ final class RangeRead {
      * again without them.
      */
     private void retryWithoutCorruptShards(
-            PlannedChunk planned, int segment, SegmentDecryptor decryptor, BodySink sink)
+            PlannedSlice planned, int segment, SegmentDecryptor decryptor, BodySink sink)
             throws IOException {
-        Set<ShardSources.Excluded> bad =
-                new CorruptShardFinder(parts).badShards(planned.location());
-        ChunkFetch again = fetch(planned, bad);
-        try (ChunkPieces pieces = again.await()) {
+        new CorruptShardFinder(parts).excludeCorrupt(planned.sources());
+        try (ChunkPieces pieces = await(planned, fetch(planned))) {
             if (decryptor.decrypt(planned.slice(), pieces, segment, sink)
                     == SegmentDecryptor.ALL_DECRYPTED) {
                 return;
@@ -209,6 +254,6 @@ final class RangeRead {
         throw new IngestException(
                 IngestException.Kind.CORRUPT,
                 "segment %d of chunk %s does not match its authentication tag"
-                        .formatted(segment, planned.location().chunk()));
+                        .formatted(segment, planned.sources().location().chunk()));
     }
 }

@@ -53,8 +53,8 @@ final class SegmentDecryptor implements AutoCloseable {
      */
     int decrypt(ChunkSlice slice, ChunkPieces pieces, int firstSegment, BodySink sink)
             throws IOException {
-        ChunkGeometry geometry = new ChunkGeometry(plan.chunkLengthBytes(slice.chunkIndex()), 1);
-        int base = geometry.encryptedOffset(ChunkGeometry.segmentOf(slice.from()));
+        ChunkGeometry geometry = new ChunkGeometry(plan.chunkLengthBytes(slice.chunkIndex()));
+        int base = ChunkGeometry.encryptedFrom(slice.from());
         int lastSegment = ChunkGeometry.segmentOf(slice.to() - 1);
         int segment = firstSegment;
         boolean matches = true;
@@ -65,7 +65,7 @@ final class SegmentDecryptor implements AutoCloseable {
                 while (matches && segment <= lastSegment && fits(out, slice, segment)) {
                     int size = geometry.segmentPlainBytes(segment);
                     pieces.copy(
-                            geometry.encryptedOffset(segment) - base,
+                            segment * ChunkGeometry.ENCRYPTED_SEGMENT_BYTES - base,
                             ciphertext,
                             size + ChunkGeometry.TAG_BYTES);
                     matches = decrypt(slice.chunkIndex(), segment, size);

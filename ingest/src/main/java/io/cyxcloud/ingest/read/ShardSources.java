@@ -5,55 +5,69 @@ import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.ingest.api.ChunkDirectory;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Deque;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Ranks the nodes that may store each shard of a chunk. Nodes that acknowledged the shard come
- * before nodes that were only sent it. Nodes that the cluster map shows as unreachable are kept
- * separately as a last resort. Not thread-safe.
+ * before nodes that were only sent it. Nodes that the cluster map shows as unreachable, or that
+ * failed an earlier fetch, are a last resort. Serves consecutive fetches of one thread.
  */
 public final class ShardSources {
-    /** A copy of a shard that must not be read because it was found to be corrupt. */
-    public record Excluded(int index, NodeId node) {}
+    /** The copy of a shard on one node. */
+    public record Copy(int index, NodeId node) {}
 
-    private final List<Deque<NodeInfo>> likely = new ArrayList<>();
-    private final List<Deque<NodeInfo>> unlikely = new ArrayList<>();
+    private final ChunkLocation location;
+    private final ChunkDirectory directory;
+    private final Set<Copy> excluded = new HashSet<>();
+    private final Set<Copy> suspect = new HashSet<>();
 
-    ShardSources(ChunkLocation location, ChunkDirectory directory, Set<Excluded> excluded) {
-        for (int index = 0; index < location.scheme().totalShards(); index++) {
-            likely.add(new ArrayDeque<>());
-            unlikely.add(new ArrayDeque<>());
+    public ShardSources(ChunkLocation location, ChunkDirectory directory) {
+        this.location = location;
+        this.directory = directory;
+    }
+
+    ChunkLocation location() {
+        return location;
+    }
+
+    /** Prevents all further reads of a copy. */
+    public void exclude(Copy copy) {
+        excluded.add(copy);
+    }
+
+    /** Makes a copy that could not be read a last resort. */
+    void suspect(Copy copy) {
+        suspect.add(copy);
+    }
+
+    /**
+     * Returns the best node for a shard, or null if there is none.
+     *
+     * @param likely whether to choose among the nodes that are expected to respond, or the others
+     * @param failed the copies that the calling fetch has already tried
+     */
+    @Nullable NodeInfo best(int index, boolean likely, Set<Copy> failed) {
+        NodeInfo unacknowledged = null;
+        for (ShardLocation shard : location.shards()) {
+            if (shard.index() != index || contains(excluded, shard) || contains(failed, shard)) {
+                continue;
+            }
+            NodeInfo node = directory.node(shard.node()).orElse(null);
+            if (node == null
+                    || likely != (node.health().isResponsive() && !contains(suspect, shard))) {
+                continue;
+            }
+            if (shard.acknowledged()) {
+                return node;
+            }
+            unacknowledged = unacknowledged == null ? node : unacknowledged;
         }
-        location.shards().stream()
-                .filter(shard -> shard.index() < likely.size())
-                .filter(shard -> !excluded.contains(new Excluded(shard.index(), shard.node())))
-                .sorted(Comparator.comparing(ShardLocation::acknowledged).reversed())
-                .forEach(shard -> directory.node(shard.node()).ifPresent(n -> add(shard, n)));
+        return unacknowledged;
     }
 
-    /** Returns the best remaining node that is considered reachable, or null. */
-    @Nullable NodeInfo likely(int index) {
-        return likely.get(index).peek();
-    }
-
-    /** Returns the best remaining node that is considered unreachable, or null. */
-    @Nullable NodeInfo unlikely(int index) {
-        return unlikely.get(index).peek();
-    }
-
-    /** Removes a node that failed to return the shard, so that it is not tried again. */
-    void failed(int index, NodeInfo node) {
-        likely.get(index).remove(node);
-        unlikely.get(index).remove(node);
-    }
-
-    private void add(ShardLocation shard, NodeInfo node) {
-        (node.health().isResponsive() ? likely : unlikely).get(shard.index()).add(node);
+    private static boolean contains(Set<Copy> copies, ShardLocation shard) {
+        return !copies.isEmpty() && copies.contains(new Copy(shard.index(), shard.node()));
     }
 }

@@ -11,25 +11,23 @@ import io.cyxcloud.ingest.api.ShardRebuilder;
 import io.cyxcloud.ingest.core.ShardRange;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.read.ChunkFetch;
-import io.cyxcloud.ingest.read.ChunkPieces;
+import io.cyxcloud.ingest.read.FetchedRanges;
 import io.cyxcloud.ingest.read.ReadLatency;
 import io.cyxcloud.ingest.read.ReaderDependencies;
 import io.cyxcloud.ingest.read.ShardSources;
 import io.cyxcloud.ingest.shards.ByteBudget;
 import io.cyxcloud.ingest.shards.ShardFailureReporter;
+import io.cyxcloud.ingest.shards.ShardScan;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.shards.Workspace;
-import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.protocol.ShardException;
-import io.cyxcloud.shardstore.protocol.ShardFailure;
-import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +35,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Rebuilds shards using the read path. A fetch that excludes the lost shards reads the sources
  * once: k shards, or one local group. If another node, such as a draining one, still has the shard,
- * it is copied from there and verified against its hash.
+ * it is copied from there and verified against its hash. Shards are read and written in windows, so
+ * memory does not depend on their size.
  */
 public final class FetchingRebuilder implements ShardRebuilder {
     private static final Logger LOG = LoggerFactory.getLogger(FetchingRebuilder.class);
@@ -73,11 +72,11 @@ public final class FetchingRebuilder implements ShardRebuilder {
     public Map<Integer, Outcome> rebuild(ChunkLocation location, Map<Integer, NodeInfo> targets)
             throws IOException {
         int sizeBytes = location.shardSizeBytes();
-        List<ShardRange> all = wholeShards(targets.keySet(), sizeBytes);
+        long windowBytes = Math.min(sizeBytes, ShardScan.WINDOW_BYTES);
         Map<Integer, Outcome> outcomes = new TreeMap<>();
         Map<Integer, TargetState> lost = new TreeMap<>();
         try (ByteBudget.Lease _ =
-                parts.workspace().budget().acquire(ChunkFetch.bytesMax(location, all))) {
+                parts.workspace().budget().acquire(windowBytes * location.scheme().totalShards())) {
             targets.forEach((index, target) -> {
                 ShardId shard = new ShardId(location.chunk(), index);
                 try {
@@ -88,7 +87,7 @@ public final class FetchingRebuilder implements ShardRebuilder {
                         lost.put(index, found);
                     }
                 } catch (ShardException e) {
-                    outcomes.put(index, failed(e));
+                    outcomes.put(index, TargetWrite.failed(e));
                 }
             });
             lost.entrySet()
@@ -138,34 +137,52 @@ public final class FetchingRebuilder implements ShardRebuilder {
             Map<Integer, TargetState> lost,
             Map<Integer, Outcome> outcomes)
             throws IOException {
-        List<ShardRange> needs = wholeShards(lost.keySet(), location.shardSizeBytes());
-        Set<ShardSources.Excluded> excluded =
-                location.shards().stream()
-                        .filter(other -> targets.containsKey(other.index()))
-                        .filter(other -> !(outcomes.get(other.index()) instanceof Outcome.Intact))
-                        .map(other -> new ShardSources.Excluded(other.index(), other.node()))
-                        .collect(Collectors.toSet());
-        ChunkFetch fetch = new ChunkFetch(location, needs, excluded, parts).start();
-        try (ChunkPieces pieces = fetch.await()) {
-            for (int i = 0; i < needs.size(); i++) {
-                int index = needs.get(i).index();
-                NodeInfo target = targets.get(index);
-                TargetState found = lost.get(index);
-                if (target != null && found != null) {
-                    ShardId shard = new ShardId(location.chunk(), index);
-                    outcomes.put(
-                            index,
-                            store(
-                                    shard,
-                                    target,
-                                    pieces.piece(i),
-                                    found.recordedHash(),
-                                    pieces.sources()));
-                }
+        ShardSources sources = new ShardSources(location, parts.directory());
+        for (ShardLocation other : location.shards()) {
+            if (targets.containsKey(other.index())
+                    && !(outcomes.get(other.index()) instanceof Outcome.Intact)) {
+                sources.exclude(new ShardSources.Copy(other.index(), other.node()));
             }
-        } finally {
-            fetch.cancel();
         }
+        int sizeBytes = location.shardSizeBytes();
+        Map<Integer, TargetWrite> writes = new TreeMap<>();
+        targets.forEach((index, target) -> {
+            if (lost.containsKey(index)) {
+                ShardId shard = new ShardId(location.chunk(), index);
+                writes.put(index, new TargetWrite(parts.transport(), target, shard, sizeBytes));
+            }
+        });
+        try {
+            List<Integer> read = reconstruct(sources, sizeBytes, writes);
+            writes.forEach((index, write) -> {
+                Bytes recordedHash = lost.getOrDefault(index, TargetState.ABSENT).recordedHash();
+                outcomes.put(index, write.finish(recordedHash, read));
+            });
+        } finally {
+            writes.values().forEach(TargetWrite::close);
+        }
+    }
+
+    /** Passes every window of the lost shards to their writes, and returns the shards read. */
+    private List<Integer> reconstruct(
+            ShardSources sources, int sizeBytes, Map<Integer, TargetWrite> writes)
+            throws IOException {
+        BitSet read = new BitSet();
+        for (int offset = 0; offset < sizeBytes; offset += ShardScan.WINDOW_BYTES) {
+            int length = Math.min(ShardScan.WINDOW_BYTES, sizeBytes - offset);
+            List<ShardRange> ranges = new ArrayList<>();
+            for (int index : writes.keySet()) {
+                ranges.add(new ShardRange(index, offset, length));
+            }
+            try (FetchedRanges window = ChunkFetch.start(sources, ranges, parts).await()) {
+                read.or(window.sources());
+                writes.forEach((index, write) -> write.add(window.bytes(index)));
+            }
+            if (writes.values().stream().allMatch(TargetWrite::hasFailed)) {
+                break;
+            }
+        }
+        return read.stream().boxed().toList();
     }
 
     /**
@@ -189,64 +206,26 @@ public final class FetchingRebuilder implements ShardRebuilder {
                     || other.node().equals(target.id())) {
                 continue;
             }
-            ByteBuf bytes =
-                    parts.directory()
-                            .node(other.node())
-                            .filter(node -> node.health().isResponsive())
-                            .map(node -> readVerified(shard, node, location.shardSizeBytes()))
-                            .orElse(null);
-            if (bytes == null) {
+            NodeInfo source = parts.directory().node(other.node()).orElse(null);
+            if (source == null || !source.health().isResponsive()) {
                 continue;
             }
-            try {
-                Outcome outcome = store(shard, target, bytes, found.recordedHash(), List.of());
-                if (!(outcome instanceof Outcome.HashMismatch)) {
-                    outcomes.put(index, outcome);
-                    return true;
+            int sizeBytes = location.shardSizeBytes();
+            try (var write = new TargetWrite(parts.transport(), target, shard, sizeBytes)) {
+                Bytes sourceHash = parts.transport().stat(source, shard).join().blake3();
+                ShardScan.forEachWindow(parts.transport(), source, shard, sizeBytes, write::add);
+                if (write.hash().equals(sourceHash)) {
+                    Outcome outcome = write.finish(found.recordedHash(), List.of());
+                    if (!(outcome instanceof Outcome.HashMismatch)) {
+                        outcomes.put(index, outcome);
+                        return true;
+                    }
                 }
-            } finally {
-                bytes.release();
+            } catch (CompletionException e) {
+                LOG.debug("cannot copy {} from {}", shard, source.id(), e);
             }
         }
         return false;
-    }
-
-    /**
-     * Reads a complete shard, which the caller must release. Returns null if the read fails or the
-     * hash does not match.
-     */
-    private @Nullable ByteBuf readVerified(ShardId shard, NodeInfo node, int sizeBytes) {
-        try {
-            Bytes recordedHash = parts.transport().stat(node, shard).join().blake3();
-            ByteBuf bytes = parts.transport().get(node, shard, 0, sizeBytes).join();
-            if (Blake3.hash(bytes.nioBuffer()).equals(recordedHash)) {
-                return bytes;
-            }
-            bytes.release();
-        } catch (CompletionException e) {
-            LOG.debug("cannot copy {} from {}", shard, node.id(), e);
-        }
-        return null;
-    }
-
-    /** Pushes the shard, unless its hash differs from the one that the node recorded earlier. */
-    private Outcome store(
-            ShardId shard,
-            NodeInfo target,
-            ByteBuf rebuilt,
-            @Nullable Bytes recordedHash,
-            List<Integer> sources) {
-        Bytes hash = Blake3.hash(rebuilt.nioBuffer());
-        if (recordedHash != null && !recordedHash.equals(hash)) {
-            return new Outcome.HashMismatch("the rebuilt shard does not match the recorded hash");
-        }
-        int sizeBytes = rebuilt.readableBytes();
-        try {
-            parts.transport().put(target, shard, rebuilt.retain(), hash).join();
-            return new Outcome.Rebuilt(sizeBytes, hash, sources);
-        } catch (CompletionException e) {
-            return failed(shardException(e));
-        }
     }
 
     /**
@@ -259,34 +238,15 @@ public final class FetchingRebuilder implements ShardRebuilder {
         Bytes recordedHash = null;
         try {
             recordedHash = parts.transport().stat(target, shard).join().blake3();
-            ByteBuf bytes = parts.transport().get(target, shard, 0, sizeBytes).join();
-            try {
-                return new TargetState(
-                        Blake3.hash(bytes.nioBuffer()).equals(recordedHash), recordedHash);
-            } finally {
-                bytes.release();
-            }
+            Bytes hash = ShardScan.hash(parts.transport(), target, shard, sizeBytes);
+            return new TargetState(hash.equals(recordedHash), recordedHash);
         } catch (CompletionException e) {
-            ShardException cause = shardException(e);
+            ShardException cause = ShardException.of(e);
             return switch (cause.failure()) {
                 case NOT_FOUND, REJECTED -> TargetState.ABSENT;
                 case CORRUPT -> new TargetState(false, recordedHash);
                 case BUSY, DISK_FULL, UNAVAILABLE, TIMEOUT, PROTOCOL -> throw cause;
             };
         }
-    }
-
-    private static List<ShardRange> wholeShards(Set<Integer> indexes, int sizeBytes) {
-        return indexes.stream().sorted().map(i -> new ShardRange(i, 0, sizeBytes)).toList();
-    }
-
-    private static Outcome.Failed failed(ShardException e) {
-        return new Outcome.Failed(e.failure() + ": " + e.getMessage());
-    }
-
-    private static ShardException shardException(CompletionException e) {
-        return e.getCause() instanceof ShardException cause
-                ? cause
-                : new ShardException(ShardFailure.UNAVAILABLE, "no response", e);
     }
 }

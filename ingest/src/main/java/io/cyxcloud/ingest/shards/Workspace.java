@@ -35,9 +35,13 @@ public final class Workspace {
     private record Pool(PooledByteBufAllocator allocator, ByteBuf anchor) {
         private static final int PAGE_BYTES = 8192;
 
+        /** Lets a node in this process write a stripe's cells with direct I/O, without a copy. */
+        private static final int ALIGNMENT_BYTES = 4096;
+
         static Pool ofBlocks(int order) {
             PooledByteBufAllocator allocator =
-                    new PooledByteBufAllocator(true, 0, 1, PAGE_BYTES, order, 0, 0, false);
+                    new PooledByteBufAllocator(
+                            true, 0, 1, PAGE_BYTES, order, 0, 0, false, ALIGNMENT_BYTES);
             return new Pool(allocator, allocator.directBuffer(PAGE_BYTES));
         }
 

@@ -1,10 +1,12 @@
 package io.cyxcloud.ingest.write;
 
+import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.api.ChunkTarget;
+import io.cyxcloud.ingest.error.IngestException;
 import io.netty.buffer.ByteBuf;
 import java.io.InterruptedIOException;
 
@@ -28,24 +30,18 @@ public final class ChunkBuffer implements AutoCloseable {
     private final StorageClass storageClass;
     private final Stripe stripe;
     private final int lengthBytesMax;
-    private final ChunkDirectory directory;
     private final WriterDependencies parts;
-    private final long leaseMs;
     private boolean released;
 
     ChunkBuffer(
             StorageClass storageClass,
             Stripe stripe,
             int lengthBytesMax,
-            ChunkDirectory directory,
-            WriterDependencies parts,
-            long leaseMs) {
+            WriterDependencies parts) {
         this.storageClass = storageClass;
         this.stripe = stripe;
         this.lengthBytesMax = lengthBytesMax;
-        this.directory = directory;
         this.parts = parts;
-        this.leaseMs = leaseMs;
     }
 
     /**
@@ -66,21 +62,39 @@ public final class ChunkBuffer implements AutoCloseable {
      * @throws io.cyxcloud.events.log.LogUnavailableException if the placement was not appended
      */
     public Stored store(StreamId stream, byte[] tail) throws InterruptedIOException {
+        return store(stream, tail, Long.MAX_VALUE);
+    }
+
+    /** Like {@link #store(StreamId, byte[])}, with a lease of at most {@code leaseMsMax}. */
+    public Stored store(StreamId stream, byte[] tail, long leaseMsMax)
+            throws InterruptedIOException {
         int lengthBytes = released ? 0 : bytes().writerIndex() + tail.length;
         if (lengthBytes < 1 || lengthBytes > lengthBytesMax) {
             throw new IllegalStateException(
                     "cannot store " + lengthBytes + " bytes: expected 1.." + lengthBytesMax);
         }
         ChunkId chunk = new ChunkId(stream, 0);
-        ChunkTarget target = directory.choose(chunk, storageClass);
+        ChunkTarget target = parts.directory().choose(chunk, storageClass);
         PipelinedWriter.requireQuorum(target, storageClass);
-        long leaseEndMs = directory.leaseClockMs() + leaseMs;
-        stripe.end(tail);
-        ChunkPush push = new ChunkPush(chunk, storageClass, target, leaseEndMs, stripe, parts);
+        long leaseEndMs =
+                parts.directory().leaseClockMs() + Math.min(parts.config().leaseMs(), leaseMsMax);
+        RedundancyScheme scheme = storageClass.scheme();
+        bytes().writeZero(Math.floorMod(-lengthBytes, scheme.dataShards())).writeBytes(tail);
+        ChunkPush push = new ChunkPush(chunk, storageClass, target, lengthBytes, parts);
         released = true;
-        var _ = Thread.ofVirtual().start(push);
-        PipelinedWriter.await(push.quorumReached());
-        return new Stored(lengthBytes, stripe.shardBytes(), leaseEndMs);
+        try {
+            push.finish(stripe, lengthBytes, leaseEndMs);
+            push.awaitQuorum();
+        } catch (Throwable e) {
+            push.abort();
+            if (e instanceof IngestException failed
+                    && failed.kind() == IngestException.Kind.STORAGE_FULL) {
+                // Otherwise its shards would keep the disks full until the lease ends.
+                var _ = parts.log().append(new StreamAbandoned(stream, System.currentTimeMillis()));
+            }
+            throw e;
+        }
+        return new Stored(lengthBytes, scheme.shardSizeBytes(lengthBytes), leaseEndMs);
     }
 
     @Override

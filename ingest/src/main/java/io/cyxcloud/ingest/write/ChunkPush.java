@@ -4,290 +4,458 @@ import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.api.ChunkTarget;
 import io.cyxcloud.ingest.error.IngestException;
-import io.cyxcloud.ingest.shards.DataPathLog;
-import io.cyxcloud.ingest.shards.ShardTransport;
+import io.cyxcloud.shardstore.hash.Blake3;
+import io.cyxcloud.shardstore.hash.MultiBlake3;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
+import java.io.InterruptedIOException;
+import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
-import java.util.stream.Stream;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Encodes one chunk and pushes all of its shards in parallel while appending the placement to the
- * event log. A failed shard is redirected to the next alternate node. One virtual thread runs the
- * push and owns its state. Completions arrive through a queue that holds at most two entries per
- * shard push, plus one. The thread runs past {@link #quorumReached} until the last push has ended,
- * and then releases the stripe.
+ * Stores one chunk. The writer's thread encodes and hashes each stripe and sends its cells to the
+ * nodes. With the last stripe it appends the placement. Cells that are outstanding when the quorum
+ * is reached continue in the background.
+ *
+ * <p>The second stripe is sent only when every node has consumed the first. Until then, a shard
+ * whose node fails or stalls is redirected to an alternate node. Later it is lost, and reported for
+ * repair if the chunk reaches its quorum without it.
+ *
+ * <p>The monitor guards all state but the hasher, and is never held while calling the transport or
+ * the log. Successful cells are recorded on the transport's threads. Each failure is handled on a
+ * new virtual thread, because a redirect may block.
  */
-final class ChunkPush implements Runnable {
+final class ChunkPush {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkPush.class);
-
-    /** The result of an asynchronous operation. {@code failure} is null on success. */
-    private sealed interface Completion {
-        record Placed(@Nullable Throwable failure) implements Completion {}
-
-        record Pushed(int index, NodeInfo node, @Nullable Throwable failure)
-                implements Completion {}
-    }
+    private static final Executor NEW_THREAD = Thread::startVirtualThread;
 
     private final ChunkId chunk;
     private final StorageClass storageClass;
     private final ChunkTarget target;
-    private final long leaseEndMs;
-    private final Stripe stripe;
-    private final ShardTransport transport;
-    private final DataPathLog log;
-    private final LaggingNodes lagging;
-    private final Semaphore coders;
+    private final int shardBytesMax;
+    private final int quorum;
+    private final WriterDependencies parts;
+    private final CompletableFuture<@Nullable Void> placed = new CompletableFuture<>();
+    private @Nullable MultiBlake3 hasher;
 
-    private final BlockingQueue<Completion> completions = new LinkedBlockingQueue<>();
-    private final CompletableFuture<@Nullable Void> quorumReached = new CompletableFuture<>();
-    private final List<NodeInfo> alternates;
-    private final Map<Integer, NodeInfo> nodeByShard = new HashMap<>();
-    private final int perDatacenterMax;
-    private final Map<Integer, NodeInfo> outstanding = new HashMap<>();
-    private List<Bytes> hashes = List.of();
-    private boolean placed;
+    /** The current attempt for each shard; null if the shard has no node. */
+    private final @Nullable ShardPush[] pushes;
+
+    private final List<SentStripe> inFlight = new ArrayList<>();
+    private final List<ShardPush> lost = new ArrayList<>();
+    private @Nullable AlternateNodes alternates;
+    private int stripeCount;
+
+    /** The cells that the writer is waiting for every node to consume; 0 if it is not waiting. */
+    private int awaitedCount;
+
+    private int liveCount;
     private int storedCount;
     private int fullCount;
+    private boolean logged;
+    private boolean durable;
+    private @Nullable Throwable failure;
 
-    /** Takes ownership of the stripe. */
+    /**
+     * Prepares a push.
+     *
+     * @param chunkBytesMax the most bytes that the chunk will have
+     */
     ChunkPush(
             ChunkId chunk,
             StorageClass storageClass,
             ChunkTarget target,
-            long leaseEndMs,
-            Stripe stripe,
+            int chunkBytesMax,
             WriterDependencies parts) {
         this.chunk = chunk;
         this.storageClass = storageClass;
         this.target = target;
-        this.leaseEndMs = leaseEndMs;
-        this.stripe = stripe;
-        this.transport = parts.transport();
-        this.log = parts.log();
-        this.lagging = parts.lagging();
-        this.coders = parts.coders();
-        this.alternates = new ArrayList<>(target.alternates());
-        this.perDatacenterMax =
-                storageClass.perDatacenterMax(
-                        (int)
-                                Stream.concat(target.nodes().stream(), target.alternates().stream())
-                                        .map(node -> node.location().datacenter())
-                                        .distinct()
-                                        .count());
+        this.shardBytesMax = storageClass.scheme().shardSizeBytes(chunkBytesMax);
+        this.quorum = storageClass.scheme().writeQuorum();
+        this.parts = parts;
+        this.pushes = new @Nullable ShardPush[target.nodes().size()];
+        for (NodeInfo node : target.nodes()) {
+            ShardId shard = new ShardId(chunk, liveCount);
+            pushes[liveCount++] = new ShardPush(shard, node, placed, shardBytesMax, parts);
+        }
     }
 
-    ChunkId chunk() {
-        return chunk;
+    /** Sends a full stripe that is not the last. Takes ownership of it, even on failure. */
+    void send(Stripe stripe) throws InterruptedIOException {
+        send(stripe, false);
     }
 
     /**
-     * Completes when the chunk is durable on its write quorum and its placement is in the event
-     * log.
+     * Sends the last stripe and appends the placement. Takes ownership of the stripe, even on
+     * failure.
+     *
+     * @param chunkBytes the length of the chunk without padding
      */
-    CompletableFuture<@Nullable Void> quorumReached() {
-        return quorumReached;
-    }
-
-    @Override
-    public void run() {
-        try {
-            hashes = encode();
-            startAll();
-            boolean awaitsPlacement = true;
-            while (awaitsPlacement || !outstanding.isEmpty()) {
-                switch (completions.take()) {
-                    case Completion.Placed placement -> {
-                        awaitsPlacement = false;
-                        Throwable e = placement.failure();
-                        placed = e == null;
-                        if (e != null) {
-                            fail(e);
-                        }
-                    }
-                    case Completion.Pushed push -> onPushed(push);
-                }
-                checkQuorum();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            fail(e);
-        } catch (RuntimeException | Error e) {
-            LOG.error("push of {} failed unexpectedly", chunk, e);
-            fail(e);
-        } finally {
-            if (quorumReached.isDone()) {
-                // pushes are only still outstanding after an unexpected failure
-                outstanding.values().forEach(node -> lagging.free(node.id(), stripeBytes()));
-            }
-            stripe.close();
-        }
-    }
-
-    private List<Bytes> encode() throws InterruptedException {
-        coders.acquire();
-        try {
-            return stripe.encode();
-        } finally {
-            coders.release();
-        }
-    }
-
-    private void startAll() {
-        for (int index = 0; index < target.nodes().size(); index++) {
-            nodeByShard.put(index, target.nodes().get(index));
-        }
-        for (int index = 0; index < target.nodes().size(); index++) {
-            start(index, target.nodes().get(index), CompletableFuture.completedFuture(null));
+    void finish(Stripe stripe, int chunkBytes, long leaseEndMs) throws InterruptedIOException {
+        send(stripe, true);
+        List<NodeId> nodes = new ArrayList<>(pushes.length);
+        for (NodeInfo node : target.nodes()) {
+            nodes.add(node.id());
         }
         var placement =
                 new ChunkPlaced(
                         chunk,
                         storageClass.name(),
-                        stripe.scheme(),
+                        storageClass.scheme(),
                         target.mapEpoch(),
-                        stripe.chunkBytes(),
-                        stripe.shardBytes(),
-                        target.nodes().stream().map(NodeInfo::id).toList(),
+                        chunkBytes,
+                        storageClass.scheme().shardSizeBytes(chunkBytes),
+                        nodes,
                         System.currentTimeMillis(),
                         leaseEndMs,
                         storageClass.datacenters());
-        var _ =
-                log.append(placement)
-                        .whenComplete((done, e) -> completions.add(new Completion.Placed(e)));
-        checkQuorum();
+        var _ = parts.log().append(placement).whenComplete((_, e) -> onPlaced(e));
     }
 
-    /**
-     * Pushes a shard to the node, or to the next alternate if the node is known not to accept
-     * shards.
-     */
-    private void start(int index, NodeInfo node, CompletableFuture<?> redirectLogged) {
-        if (!acceptsShards(node)) {
-            fullCount += node.full() ? 1 : 0;
-            redirect(index, node);
-            return;
+    /** Returns whether {@link #awaitQuorum} would not block. */
+    synchronized boolean isDone() {
+        return durable || failure != null;
+    }
+
+    /** Blocks until the chunk is durable on its write quorum and its placement is in the log. */
+    void awaitQuorum() throws InterruptedIOException {
+        List<ShardPush> missing;
+        synchronized (this) {
+            try {
+                while (!isDone()) {
+                    wait();
+                }
+            } catch (InterruptedException e) {
+                throw interrupted();
+            }
+            throwIfFailed();
+            missing = List.copyOf(lost);
         }
-        outstanding.put(index, node);
-        var push =
-                transport.put(
-                        node, new ShardId(chunk, index), stripe.shard(index), hashes.get(index));
-        // A redirected shard counts only after its redirection is in the event log.
-        var _ =
-                CompletableFuture.allOf(push, redirectLogged)
-                        .whenComplete((done, e) ->
-                                completions.add(new Completion.Pushed(index, node, e)));
-    }
-
-    private void redirect(int index, NodeInfo from) {
-        nodeByShard.remove(index);
-        alternates.removeIf(node -> !acceptsShards(node));
-        // Exceeding the datacenter limit is no worse than dropping the shard. Rebalancing moves it
-        // later.
-        NodeInfo next =
-                alternates.stream()
-                        .filter(this::isBelowDatacenterLimit)
-                        .findFirst()
-                        .or(() -> alternates.stream().findFirst())
-                        .orElse(null);
-        if (next != null) {
-            alternates.remove(next);
-            nodeByShard.put(index, next);
-            var redirection =
-                    new ShardRedirected(
-                            new ShardId(chunk, index),
-                            from.id(),
-                            next.id(),
-                            System.currentTimeMillis());
-            start(index, next, log.append(redirection));
+        for (ShardPush push : missing) {
+            parts.reports().missing(push.shard, push.node.id());
         }
     }
 
-    private boolean isBelowDatacenterLimit(NodeInfo node) {
-        String datacenter = node.location().datacenter();
-        return nodeByShard.values().stream()
-                        .filter(other -> other.location().datacenter().equals(datacenter))
-                        .count()
-                < perDatacenterMax;
-    }
-
-    private void onPushed(Completion.Pushed push) {
-        outstanding.remove(push.index());
-        if (quorumReached.isDone()) {
-            lagging.free(push.node().id(), stripeBytes());
+    /** Ends the uploads of a chunk that will not be committed. Must follow any failure. */
+    void abort() {
+        Throwable cause = new IllegalStateException("the write of " + chunk + " was aborted");
+        synchronized (this) {
+            fail(cause);
         }
-        if (push.failure() == null) {
-            storedCount++;
-        } else {
-            LOG.debug(
-                    "{} did not store {}/{}",
-                    push.node().id(),
-                    chunk,
-                    push.index(),
-                    push.failure());
-            fullCount += isDiskFull(push.failure()) ? 1 : 0;
-            redirect(push.index(), push.node());
-            if (quorumReached.isDone() && outstanding.containsKey(push.index())) {
-                lagging.hold(outstanding.get(push.index()).id(), stripeBytes());
+        placed.completeExceptionally(cause);
+        for (ShardPush push : current()) {
+            if (push != null) {
+                push.abort();
             }
         }
     }
 
-    private void checkQuorum() {
-        if (quorumReached.isDone()) {
-            return;
+    private void send(Stripe stripe, boolean last) throws InterruptedIOException {
+        SentStripe sent;
+        @Nullable ShardPush[] receivers;
+        try {
+            sent = new SentStripe(stripe, encode(stripe, last));
+            awaitNodes();
+            receivers = begin(sent);
+        } catch (InterruptedException e) {
+            stripe.close();
+            throw interrupted();
+        } catch (RuntimeException | Error e) {
+            stripe.close();
+            throw e;
         }
-        int quorum = stripe.scheme().writeQuorum();
-        if (storedCount >= quorum && placed) {
-            outstanding.values().forEach(node -> lagging.hold(node.id(), stripeBytes()));
-            quorumReached.complete(null);
-        } else if (storedCount + outstanding.size() < quorum) {
+        for (ShardPush push : receivers) {
+            if (push != null) {
+                sendCell(push, sent);
+            }
+        }
+    }
+
+    /** Adds the parity and hashes the cells. Returns the shard hashes after the last stripe. */
+    private @Nullable List<Bytes> encode(Stripe stripe, boolean last) throws InterruptedException {
+        parts.coders().acquire();
+        try {
+            MemorySegment[] cells = stripe.encode();
+            if (hasher == null && last) {
+                return Blake3.hashAll(Arrays.asList(cells));
+            }
+            if (hasher == null) {
+                hasher = new MultiBlake3(cells.length);
+            }
+            hasher.update(cells);
+            return last ? hasher.digests() : null;
+        } finally {
+            parts.coders().release();
+        }
+    }
+
+    /** Blocks until every node has room for another cell, and gives up on stalled nodes. */
+    private void awaitNodes() throws InterruptedException {
+        for (ShardPush push : current()) {
+            if (push != null && push.node.health().acceptsShards()) {
+                push.backlog.awaitWithinLimit();
+            }
+        }
+        do {
+            for (ShardPush push : current()) {
+                if (push != null && push.backlog.isStalled()) {
+                    dropStalled(push);
+                }
+            }
+        } while (!awaitWindow());
+    }
+
+    /** Waits for at most one tick, and returns whether the next stripe may be sent. */
+    @SuppressWarnings("WaitNotInLoop") // The caller loops, and drops nodes without the monitor.
+    private synchronized boolean awaitWindow() throws InterruptedException {
+        int needed = stripeCount - parts.config().stripesInFlightMax() + 1;
+        needed = Math.max(needed, Math.min(stripeCount, 1));
+        if (failure == null && !haveConsumed(needed)) {
+            awaitedCount = needed;
+            try {
+                wait(NodeBacklog.TICK_MS);
+            } finally {
+                awaitedCount = 0;
+            }
+            for (ShardPush push : pushes) {
+                if (push != null && push.consumedCount < needed) {
+                    push.backlog.tick();
+                }
+            }
+        }
+        throwIfFailed();
+        return haveConsumed(needed);
+    }
+
+    private boolean haveConsumed(int cellCount) {
+        for (ShardPush push : pushes) {
+            if (push != null && push.consumedCount < cellCount) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Registers a stripe and returns the pushes that must send a cell of it. */
+    private synchronized @Nullable ShardPush[] begin(SentStripe sent) {
+        for (ShardPush push : pushes) {
+            if (push != null && stripeCount == 0 && !push.node.health().acceptsShards()) {
+                fullCount += push.node.full() ? 1 : 0;
+                var _ = replace(push);
+            }
+        }
+        throwIfFailed();
+        stripeCount++;
+        inFlight.add(sent);
+        for (ShardPush push : pushes) {
+            if (push != null) {
+                sent.cellSent(push);
+            }
+        }
+        return pushes.clone();
+    }
+
+    private void sendCell(ShardPush push, SentStripe sent) {
+        List<Bytes> hashes = sent.hashes;
+        CompletableFuture<Void> done =
+                push.send(sent.stripe, hashes == null ? null : hashes.get(push.shard.index()));
+        var _ =
+                done.whenComplete((_, e) -> {
+                    if (e != null) {
+                        NEW_THREAD.execute(() -> onFailed(push, sent, e));
+                    } else if (hashes == null || isPrimary(push)) {
+                        onConsumed(push, sent);
+                    } else {
+                        onStoredOnAlternate(push, sent);
+                    }
+                });
+    }
+
+    /** A redirected shard counts only after its redirection is in the event log. */
+    private void onStoredOnAlternate(ShardPush push, SentStripe sent) {
+        var _ =
+                push.assigned.whenComplete((_, e) -> {
+                    synchronized (this) {
+                        if (e != null) {
+                            fail(e);
+                        }
+                    }
+                    onConsumed(push, sent);
+                });
+    }
+
+    private synchronized void onConsumed(ShardPush push, SentStripe sent) {
+        cellEnded(push, sent, true);
+        if (!isCurrent(push)) {
+            NEW_THREAD.execute(push::abort);
+        } else if (sent.hashes != null) {
+            storedCount++;
+            checkDurable();
+        } else if (awaitedCount > 0 && haveConsumed(awaitedCount)) {
+            notifyAll();
+        }
+    }
+
+    private void onFailed(ShardPush push, SentStripe sent, Throwable cause) {
+        LOG.debug("{} did not store {}", push.node.id(), push.shard, cause);
+        ShardPush next = null;
+        synchronized (this) {
+            if (isCurrent(push)) {
+                fullCount += ShardException.of(cause).failure() == ShardFailure.DISK_FULL ? 1 : 0;
+                next = replace(push);
+                if (next != null) {
+                    sent.cellSent(next);
+                } else if (sent.hashes == null && push.consumedCount > 0) {
+                    lost.add(push);
+                }
+            }
+            cellEnded(push, sent, false);
+        }
+        push.abort();
+        if (next != null) {
+            sendCell(next, sent);
+        }
+    }
+
+    /**
+     * Continues without a stalled node, unless the quorum needs it. An outstanding cell is left to
+     * end by itself, because its outcome shows when the node may be used again.
+     */
+    private void dropStalled(ShardPush push) {
+        ShardPush next;
+        SentStripe first = null;
+        boolean idle;
+        synchronized (this) {
+            if (!isCurrent(push) || (liveCount <= quorum && stripeCount > 0)) {
+                return;
+            }
+            idle = push.consumedCount == push.sentCount;
+            next = replace(push);
+            if (push.consumedCount > 0) {
+                lost.add(push);
+            } else if (next != null && stripeCount > 0) {
+                first = inFlight.getFirst();
+                first.cellSent(next);
+            }
+        }
+        if (idle) {
+            push.abort();
+        }
+        if (next != null && first != null) {
+            sendCell(next, first);
+        }
+    }
+
+    /**
+     * Takes a shard from its node. Returns the push to an alternate node, or null if there is none
+     * or the first cell may be gone.
+     */
+    private @Nullable ShardPush replace(ShardPush push) {
+        pushes[push.shard.index()] = null;
+        NodeInfo node = null;
+        if (push.consumedCount == 0 && failure == null) {
+            if (alternates == null) {
+                alternates = new AlternateNodes(target, storageClass);
+            }
+            node = alternates.take(pushes, parts);
+        }
+        if (node == null) {
+            liveCount--;
+            checkLiveCount();
+            notifyAll();
+            return null;
+        }
+        // The fold must see the placement and a shard's redirections in order.
+        var redirection =
+                new ShardRedirected(
+                        push.shard, push.node.id(), node.id(), System.currentTimeMillis());
+        CompletableFuture<?> assigned =
+                push.assigned.thenComposeAsync(_ -> parts.log().append(redirection), NEW_THREAD);
+        ShardPush next = new ShardPush(push.shard, node, assigned, shardBytesMax, parts);
+        pushes[push.shard.index()] = next;
+        return next;
+    }
+
+    private void onPlaced(@Nullable Throwable cause) {
+        synchronized (this) {
+            if (cause != null) {
+                fail(cause);
+            }
+            logged = cause == null;
+            checkDurable();
+        }
+        var _ = cause == null ? placed.complete(null) : placed.completeExceptionally(cause);
+    }
+
+    private void cellEnded(ShardPush push, SentStripe sent, boolean consumed) {
+        if (sent.cellEnded(push, consumed, quorum)) {
+            inFlight.remove(sent);
+        }
+    }
+
+    private void checkDurable() {
+        if (!isDone() && logged && storedCount >= quorum) {
+            durable = true;
+            notifyAll();
+        }
+    }
+
+    private void checkLiveCount() {
+        if (liveCount < quorum) {
             fail(
-                    storedCount + outstanding.size() + fullCount >= quorum
+                    liveCount + fullCount >= quorum
                             ? IngestException.nodesFull(fullCount)
                             : new IngestException(
                                     IngestException.Kind.TOO_FEW_NODES,
                                     "%d of %d shards must be stored, only %d nodes accepted one"
-                                            .formatted(
-                                                    quorum,
-                                                    stripe.scheme().totalShards(),
-                                                    storedCount + outstanding.size())));
+                                            .formatted(quorum, pushes.length, liveCount)));
         }
-    }
-
-    private static boolean isDiskFull(Throwable failure) {
-        return ShardException.of(failure).failure() == ShardFailure.DISK_FULL;
     }
 
     private void fail(Throwable e) {
-        if (!quorumReached.isDone()) {
-            outstanding.values().forEach(node -> lagging.hold(node.id(), stripeBytes()));
-            quorumReached.completeExceptionally(
-                    e instanceof CompletionException && e.getCause() != null ? e.getCause() : e);
+        if (!isDone()) {
+            failure = e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
+            inFlight.forEach(SentStripe::addToBacklogs);
+            notifyAll();
         }
     }
 
-    private boolean acceptsShards(NodeInfo node) {
-        return node.health().acceptsShards() && !lagging.isLagging(node.id());
+    private void throwIfFailed() {
+        if (failure != null) {
+            throw failure instanceof RuntimeException cause
+                    ? cause
+                    : new IllegalStateException("chunk push failed unexpectedly", failure);
+        }
     }
 
-    private long stripeBytes() {
-        return (long) stripe.shardBytes() * stripe.scheme().totalShards();
+    private boolean isPrimary(ShardPush push) {
+        return push.node.id().equals(target.nodes().get(push.shard.index()).id());
+    }
+
+    private boolean isCurrent(ShardPush push) {
+        return pushes[push.shard.index()] == push;
+    }
+
+    private synchronized @Nullable ShardPush[] current() {
+        return pushes.clone();
+    }
+
+    private static InterruptedIOException interrupted() {
+        Thread.currentThread().interrupt();
+        return new InterruptedIOException("interrupted while pushing shards");
     }
 }

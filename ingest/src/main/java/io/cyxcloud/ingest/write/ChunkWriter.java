@@ -1,8 +1,6 @@
 package io.cyxcloud.ingest.write;
 
 import io.cyxcloud.events.value.StorageClass;
-import io.cyxcloud.ingest.api.ChunkDirectory;
-import io.cyxcloud.ingest.shards.Workspace;
 import java.io.InterruptedIOException;
 
 /**
@@ -13,17 +11,10 @@ import java.io.InterruptedIOException;
 public final class ChunkWriter {
     public static final int LENGTH_BYTES_MAX = 16 << 20;
 
-    private final ChunkDirectory directory;
-    private final Workspace workspace;
     private final WriterDependencies parts;
-    private final long leaseMs;
 
-    ChunkWriter(
-            ChunkDirectory directory, Workspace workspace, WriterDependencies parts, long leaseMs) {
-        this.directory = directory;
-        this.workspace = workspace;
+    ChunkWriter(WriterDependencies parts) {
         this.parts = parts;
-        this.leaseMs = leaseMs;
     }
 
     /**
@@ -38,7 +29,7 @@ public final class ChunkWriter {
             throw new IllegalArgumentException(
                     "chunk of " + lengthBytesMax + " bytes: expected 1.." + LENGTH_BYTES_MAX);
         }
-        Stripe stripe = Stripe.acquire(workspace, storageClass.scheme(), lengthBytesMax);
-        return new ChunkBuffer(storageClass, stripe, lengthBytesMax, directory, parts, leaseMs);
+        Stripe stripe = Stripe.acquire(parts.workspace(), storageClass.scheme(), lengthBytesMax);
+        return new ChunkBuffer(storageClass, stripe, lengthBytesMax, parts);
     }
 }

@@ -1,13 +1,40 @@
 package io.cyxcloud.ingest.write;
 
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.api.IngestConfig;
 import io.cyxcloud.ingest.shards.DataPathLog;
+import io.cyxcloud.ingest.shards.ShardFailureReporter;
 import io.cyxcloud.ingest.shards.ShardTransport;
+import io.cyxcloud.ingest.shards.Workspace;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 
 /**
- * The dependencies shared by all pushes of a writer.
+ * The dependencies shared by all writes of a data path.
  *
- * @param coders limits how many chunks are encoded and hashed concurrently
+ * @param coders limits how many stripes are encoded and hashed concurrently
+ * @param backlogs one entry for each node that has been written to
  */
 record WriterDependencies(
-        ShardTransport transport, DataPathLog log, LaggingNodes lagging, Semaphore coders) {}
+        IngestConfig config,
+        ChunkDirectory directory,
+        ShardTransport transport,
+        DataPathLog log,
+        ShardFailureReporter reports,
+        Workspace workspace,
+        Semaphore coders,
+        Map<NodeId, NodeBacklog> backlogs) {
+    /** One node may hold an eighth of the budget, so two hung nodes leave three quarters free. */
+    private static final int BACKLOG_BUDGET_DIVISOR = 8;
+
+    NodeBacklog backlog(NodeId node) {
+        NodeBacklog known = backlogs.get(node);
+        if (known != null) {
+            return known;
+        }
+        long bytesMax = config.bytesInFlightMax() / BACKLOG_BUDGET_DIVISOR;
+        return backlogs.computeIfAbsent(
+                node, _ -> new NodeBacklog(bytesMax, config.stallGraceMs()));
+    }
+}

@@ -12,7 +12,22 @@ import org.junit.jupiter.api.Test;
 class ChunkGeometryTest {
     private static final int S = ChunkPlan.SEGMENT_BYTES;
     private static final int[] SIZES = {
-        1, 2, 9, 10, 11, 159, S - 1, S, S + 1, 2 * S - 1, 2 * S, 2 * S + 1, 5 * S + 77, 16 * S
+        1,
+        2,
+        9,
+        10,
+        11,
+        159,
+        S - 1,
+        S,
+        S + 1,
+        2 * S - 1,
+        2 * S,
+        2 * S + 1,
+        5 * S + 77,
+        16 * S,
+        20 * S,
+        100 * S + 1
     };
     private static final int[] DATA_SHARDS = {1, 2, 3, 4, 8, 10, 255};
 
@@ -37,7 +52,7 @@ class ChunkGeometryTest {
     }
 
     @Test
-    void mapsBoundaryRangesToOrderedShardRanges() {
+    void mapsBoundaryRangesToEncryptedSegments() {
         for (int size : SIZES) {
             TreeSet<Integer> cuts = new TreeSet<>(List.of(0, size));
             for (int cut :
@@ -46,56 +61,40 @@ class ChunkGeometryTest {
                     cuts.add(cut);
                 }
             }
-            for (int k : DATA_SHARDS) {
-                ChunkGeometry geometry = new ChunkGeometry(size, k);
-                for (int from : cuts) {
-                    for (int to : cuts.tailSet(from, false)) {
-                        check(geometry, from, to);
-                    }
+            ChunkGeometry geometry = new ChunkGeometry(size);
+            for (int from : cuts) {
+                for (int to : cuts.tailSet(from, false)) {
+                    assertThat(encryptedRange(size, from, to))
+                            .containsExactly(
+                                    ChunkGeometry.encryptedFrom(from),
+                                    geometry.encryptedTo(to),
+                                    geometry.encryptedBytes());
                 }
             }
         }
     }
 
-    private static void check(ChunkGeometry geometry, int from, int to) {
-        int[] expected = encryptedRange(geometry.plainBytes(), from, to);
-        assertThat(geometry.encryptedBytes()).isEqualTo(expected[2]);
-        assertThat(geometry.shardBytes() * geometry.dataShards())
-                .isGreaterThanOrEqualTo(expected[2])
-                .isLessThan(expected[2] + geometry.dataShards());
-        int at = expected[0];
-        int previous = -1;
-        for (ShardRange range : geometry.shardRanges(from, to)) {
-            assertThat(range.index()).isGreaterThan(previous);
-            assertThat(range.index()).isLessThan(geometry.dataShards());
-            assertThat(range.end()).isLessThanOrEqualTo(geometry.shardBytes());
-            assertThat(range.index() * geometry.shardBytes() + range.offset()).isEqualTo(at);
-            at += range.length();
-            previous = range.index();
+    @Test
+    void fetchesAreFewBoundedAndLineUp() {
+        ChunkGeometry geometry = new ChunkGeometry(32 << 20);
+        for (int k : DATA_SHARDS) {
+            var layout = StripeLayout.ofStream(k, Math.ceilDiv(geometry.encryptedBytes(), k));
+            int count = 0;
+            for (int from = 0; from < geometry.plainBytes(); count++) {
+                int to = geometry.fetchEnd(layout, from, geometry.plainBytes(), false);
+                List<ShardRange> ranges =
+                        layout.ranges(ChunkGeometry.encryptedFrom(from), geometry.encryptedTo(to));
+                int lengthMax = Math.max(10 * S, layout.cellBytes()) + S + 16;
+                assertThat(ranges).allMatch(range -> range.length() <= lengthMax);
+                if (k > 1 && k < 16 && to < geometry.plainBytes()) {
+                    assertThat(ranges.subList(0, k - 1))
+                            .allMatch(range ->
+                                    range.equals(ranges.getFirst().ofShard(range.index())));
+                }
+                from = to;
+            }
+            assertThat(count).as("k = %d", k).isLessThanOrEqualTo(k == 10 ? 6 : 32);
         }
-        assertThat(at).isEqualTo(expected[1]);
-    }
-
-    @Test
-    void aSmallRangeTouchesOneSegmentOnly() {
-        ChunkGeometry geometry = new ChunkGeometry(4 << 20, 10);
-        assertThat(geometry.shardBytes()).isEqualTo(419_533);
-        assertThat(geometry.shardRanges(S + 5, S + 6))
-                .containsExactly(
-                        new ShardRange(
-                                0,
-                                ChunkGeometry.ENCRYPTED_SEGMENT_BYTES,
-                                ChunkGeometry.ENCRYPTED_SEGMENT_BYTES));
-        assertThat(geometry.shardRanges(0, 4 << 20)).hasSize(10);
-    }
-
-    @Test
-    void rejectsRangesOutsideTheChunk() {
-        ChunkGeometry geometry = new ChunkGeometry(10, 2);
-        assertThatThrownBy(() -> geometry.shardRanges(0, 11))
-                .isInstanceOf(IndexOutOfBoundsException.class);
-        assertThatThrownBy(() -> geometry.shardRanges(4, 4))
-                .isInstanceOf(IndexOutOfBoundsException.class);
     }
 
     @Test

@@ -29,6 +29,7 @@ import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.shards.Workspace;
 import io.cyxcloud.ingest.write.PipelinedWriter;
 import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.cyxcloud.shardstore.protocol.ShardUpload;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -169,6 +170,26 @@ final class PipelineFamily implements KernelFamily {
                 NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
             payload.release();
             return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        @SuppressWarnings("NullAway") // A Void future completes with null.
+        public ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax) {
+            return new ShardUpload() {
+                @Override
+                public CompletableFuture<Void> write(ByteBuf bytes) {
+                    bytes.release();
+                    return CompletableFuture.completedFuture(null);
+                }
+
+                @Override
+                public CompletableFuture<Void> finish(Bytes blake3) {
+                    return CompletableFuture.completedFuture(null);
+                }
+
+                @Override
+                public void abort() {}
+            };
         }
 
         @Override

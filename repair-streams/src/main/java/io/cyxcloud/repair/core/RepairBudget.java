@@ -26,8 +26,8 @@ public record RepairBudget(
         long bytesPerNodeMax,
         long bytesPerLinkMax) {
     /**
-     * About 50 repairs of 4 MiB chunks, which keeps agents busy while outcomes are in transit. Each
-     * agent bounds its own concurrency.
+     * About 50 repairs of 4 MiB chunks or 7 of 32 MiB, which keeps agents busy while outcomes are
+     * in transit. Each agent bounds its own concurrency.
      */
     public static final RepairBudget DEFAULT =
             new RepairBudget(64, 16, 256L << 20, 64L << 20, 128L << 20);

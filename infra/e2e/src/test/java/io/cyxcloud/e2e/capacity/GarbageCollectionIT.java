@@ -40,6 +40,8 @@ class GarbageCollectionIT {
                         TestCluster.start(
                                 directory.resolve("data"),
                                 "ingest.lease=8s",
+                                // The interrupted write has stored some chunks.
+                                "ingest.chunkSize=2MiB",
                                 "placement.unplacedRetention=10s",
                                 "placement.horizon=2s");
                 TestBucketClient objects = new TestBucketClient(cluster, "garbage", 4)) {

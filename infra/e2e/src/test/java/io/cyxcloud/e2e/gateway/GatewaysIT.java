@@ -35,7 +35,7 @@ class GatewaysIT {
     private static final int CREATED = Integer.getInteger("created", 20);
     private static final int COUNTERS = 8;
     private static final int INCREMENTS_PER_CLIENT = 10;
-    private static final int THREE_CHUNKS = 9_000_001;
+    private static final int SEVERAL_STRIPES = 9_000_001;
 
     @TempDir private static Path directory;
     private static NodeConnections connections;
@@ -75,9 +75,9 @@ class GatewaysIT {
                 assertThat(reader.get(key)).isEqualTo(TestBucketClient.content(key, size));
                 assertThat(reader.keys()).hasSize(round + 1).contains(key);
             }
-            remote.put("large", THREE_CHUNKS);
+            remote.put("large", SEVERAL_STRIPES);
             assertThat(local.get("large"))
-                    .isEqualTo(TestBucketClient.content("large", THREE_CHUNKS));
+                    .isEqualTo(TestBucketClient.content("large", SEVERAL_STRIPES));
             assertExactlyOneCreatorWins(local, remote);
             assertNoIncrementIsLost(local, remote);
             assertThat(connections.messages())

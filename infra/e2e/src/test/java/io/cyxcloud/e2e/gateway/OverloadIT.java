@@ -27,7 +27,7 @@ class OverloadIT {
 
     private static final int ROUNDS = 60;
 
-    /** Enough of a large upload to make the gateway allocate a chunk buffer. */
+    /** Enough of a large upload to make the gateway allocate a stripe. */
     private static final String BODY_PREFIX = "x".repeat(200_000);
 
     private static final int LARGE_BYTES = 12 << 20;

@@ -19,7 +19,7 @@ import org.awaitility.Awaitility;
  * readable throughout. The nodes must remain suspected rather than failed, so nothing is rebuilt.
  */
 final class DatacenterLossScenario {
-    private static final int THREE_CHUNKS = 9_000_001;
+    private static final int SEVERAL_STRIPES = 9_000_001;
 
     /** Longer than it takes for a single silent node to be marked as failed. */
     private static final Duration OUTAGE = Duration.ofSeconds(10);
@@ -38,7 +38,7 @@ final class DatacenterLossScenario {
      * @param failed a node that has already failed; a different datacenter is stopped
      */
     void run(TestBucketClient objects, String failed) throws Exception {
-        objects.put("geo", THREE_CHUNKS, "GEO");
+        objects.put("geo", SEVERAL_STRIPES, "GEO");
         ChunkEventLog chunkEvents = new ChunkEventLog(cluster);
         chunkEvents.await(
                 chunkEvents.placed("GEO"), "fully redundant", ChunkComplete.class::isInstance);
@@ -53,7 +53,7 @@ final class DatacenterLossScenario {
                 .atMost(OUTAGE.multipliedBy(3))
                 .until(() -> {
                     assertThat(objects.get("geo"))
-                            .isEqualTo(TestBucketClient.content("geo", THREE_CHUNKS));
+                            .isEqualTo(TestBucketClient.content("geo", SEVERAL_STRIPES));
                     return System.currentTimeMillis() - stoppedMs > OUTAGE.toMillis();
                 });
         JsonNode report = status.fetch();

@@ -20,7 +20,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 @Tag("faults")
 class DrainIT {
     private static final int ONE_CHUNK = 1 << 20;
-    private static final int THREE_CHUNKS = 9_000_001;
+    private static final int NINE_CHUNKS = 9_000_001;
 
     private final Map<String, Integer> written = new LinkedHashMap<>();
 
@@ -30,6 +30,7 @@ class DrainIT {
                         TestCluster.start(
                                 directory.resolve("data"),
                                 "placement.drainMin=5s",
+                                "ingest.chunkSize=1MiB",
                                 RegionScenario.SETTING);
                 RegionScenario region = new RegionScenario(cluster);
                 TestBucketClient objects = new TestBucketClient(cluster, "drained")) {
@@ -37,8 +38,8 @@ class DrainIT {
             objects.createBucket();
             cluster.awaitHealthy(14);
             put(objects, "geo/1", ONE_CHUNK, "GEO");
-            put(objects, "geo/3", THREE_CHUNKS, "GEO");
-            put(objects, "compact/3", THREE_CHUNKS, "COMPACT");
+            put(objects, "geo/3", NINE_CHUNKS, "GEO");
+            put(objects, "compact/3", NINE_CHUNKS, "COMPACT");
             region.store("drained", "compact/3");
             S3Exception rejected =
                     TestBucketClient.rejection(() -> objects.put("l", ONE_CHUNK, "LOCAL"));

@@ -55,7 +55,7 @@ class FaultRoundsIT {
 
     private static final String REPAIR = "repair";
     private static final int INLINE = 3_000;
-    private static final int THREE_CHUNKS = 9_000_001;
+    private static final int SEVERAL_STRIPES = 9_000_001;
     private static final List<String> CLASSES = List.of("STANDARD", "GEO");
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
 
@@ -158,7 +158,7 @@ class FaultRoundsIT {
     }
 
     private void write(TestBucketClient objects, Random random) {
-        for (int size : new int[] {INLINE, 1 + random.nextInt(1 << 20), THREE_CHUNKS}) {
+        for (int size : new int[] {INLINE, 1 + random.nextInt(1 << 20), SEVERAL_STRIPES}) {
             String key = "o" + ++names;
             objects.put(key, size, CLASSES.get(random.nextInt(CLASSES.size())));
             written.put(key, size);

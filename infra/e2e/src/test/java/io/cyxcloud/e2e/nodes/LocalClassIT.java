@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("faults")
 class LocalClassIT {
-    /** Four chunks give the repair agent too few latency samples to hedge any read. */
-    private static final int FOUR_CHUNKS = 4_000_000;
+    /** One chunk gives the repair agent too few latency samples to hedge any read. */
+    private static final int ONE_CHUNK = 4_000_000;
 
     @Test
     void rebuildsLostShardsFromLocalGroup(@TempDir Path directory) throws Exception {
@@ -38,7 +38,7 @@ class LocalClassIT {
                 TestBucketClient objects = new TestBucketClient(cluster, "local")) {
             objects.createBucket();
             cluster.awaitHealthy(17);
-            objects.put("a", FOUR_CHUNKS, "LOCAL");
+            objects.put("a", ONE_CHUNK, "LOCAL");
             ChunkEventLog chunkEvents = new ChunkEventLog(cluster);
             Set<ChunkId> chunks = chunkEvents.placed("LOCAL");
             chunkEvents.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
@@ -68,7 +68,7 @@ class LocalClassIT {
     }
 
     private static void assertReadable(TestBucketClient objects) {
-        assertThat(objects.get("a")).isEqualTo(TestBucketClient.content("a", FOUR_CHUNKS));
+        assertThat(objects.get("a")).isEqualTo(TestBucketClient.content("a", ONE_CHUNK));
     }
 
     /**

@@ -30,7 +30,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 @Tag("faults")
 class NodeLossIT {
     private static final int ONE_CHUNK = 1 << 20;
-    private static final int THREE_CHUNKS = 9_000_001;
+    private static final int NINE_CHUNKS = 9_000_001;
     private static final int INLINE = 100;
     private static final int GRACE_MS = 8_000;
 
@@ -40,7 +40,9 @@ class NodeLossIT {
     void readsSurviveFourNodesAndWritesThree(@TempDir Path directory) throws Exception {
         try (TestCluster cluster =
                         TestCluster.start(
-                                directory.resolve("data"), "repair.grace=" + GRACE_MS + "ms");
+                                directory.resolve("data"),
+                                "repair.grace=" + GRACE_MS + "ms",
+                                "ingest.chunkSize=1MiB");
                 TestBucketClient objects = new TestBucketClient(cluster, "losses")) {
             objects.createBucket();
             cluster.awaitHealthy(14);
@@ -67,7 +69,7 @@ class NodeLossIT {
             cluster.stopNode(victims.get(3));
             readAll(objects);
             cluster.awaitHealthy(10);
-            for (int size : new int[] {INLINE, ONE_CHUNK, THREE_CHUNKS}) {
+            for (int size : new int[] {INLINE, ONE_CHUNK, NINE_CHUNKS}) {
                 S3Exception rejected =
                         TestBucketClient.rejection(() -> objects.put("refused/" + size, size));
                 assertThat(rejected.statusCode()).isEqualTo(503);
@@ -121,7 +123,7 @@ class NodeLossIT {
     private void assertLostShardsAreRebuilt(
             TestCluster cluster, TestBucketClient objects, ChunkEventLog chunkEvents)
             throws Exception {
-        for (int size : new int[] {ONE_CHUNK, THREE_CHUNKS}) {
+        for (int size : new int[] {ONE_CHUNK, NINE_CHUNKS}) {
             objects.put("geo/" + size, size, "GEO");
             written.put("geo/" + size, size);
         }
@@ -164,7 +166,7 @@ class NodeLossIT {
     }
 
     private void write(TestBucketClient objects, String prefix) {
-        for (int size : new int[] {INLINE, ONE_CHUNK, THREE_CHUNKS}) {
+        for (int size : new int[] {INLINE, ONE_CHUNK, NINE_CHUNKS}) {
             String key = prefix + "/" + size;
             objects.put(key, size);
             written.put(key, size);

@@ -20,7 +20,7 @@ final class RegionScenario implements AutoCloseable {
     private static final String REGION = "eu-test-1";
     private static final String BUCKET = "bound";
     private static final int SMALL = 100;
-    private static final int THREE_CHUNKS = 9_000_001;
+    private static final int NINE_CHUNKS = 9_000_001;
 
     private final S3AsyncClient s3;
     private final TestBucketClient objects;
@@ -49,7 +49,7 @@ final class RegionScenario implements AutoCloseable {
                                 .errorMessage())
                 .contains("STANDARD@dc1+dc2 needs 14 nodes");
         objects.put("small", SMALL, "COMPACT");
-        objects.put("large", THREE_CHUNKS, "COMPACT");
+        objects.put("large", NINE_CHUNKS, "COMPACT");
         s3.copyObject(b ->
                         b.sourceBucket(otherBucket)
                                 .sourceKey(key)
@@ -83,7 +83,7 @@ final class RegionScenario implements AutoCloseable {
                 .extracting(NodeId::value)
                 .allMatch(node -> node.startsWith("dc1-") || node.startsWith("dc2-"));
         assertThat(objects.get("small")).isEqualTo(TestBucketClient.content("small", SMALL));
-        assertThat(objects.get("large")).isEqualTo(TestBucketClient.content("large", THREE_CHUNKS));
+        assertThat(objects.get("large")).isEqualTo(TestBucketClient.content("large", NINE_CHUNKS));
     }
 
     @Override

@@ -31,7 +31,7 @@ import software.amazon.awssdk.services.s3.S3AsyncClient;
 @ExtendWith(SharedCluster.class)
 class ConsoleIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final int TWO_CHUNKS = 3 << 20;
+    private static final int ONE_CHUNK = 3 << 20;
 
     private final TestCluster cluster;
     private final S3AsyncClient s3;
@@ -54,7 +54,7 @@ class ConsoleIT {
                 assertThat(lines.readLine()).startsWith(":"); // The subscription is active.
                 s3.putObject(
                                 b -> b.bucket(bucket).key("console/big"),
-                                AsyncRequestBody.fromBytes(new byte[TWO_CHUNKS]))
+                                AsyncRequestBody.fromBytes(new byte[ONE_CHUNK]))
                         .join();
                 // Events of slightly earlier writes may also arrive.
                 assertThat(
@@ -120,8 +120,7 @@ class ConsoleIT {
                 .untilAsserted(() -> {
                     JsonNode object =
                             console.getJson("object?bucket=" + bucket + "&key=console/big");
-                    assertThat(object.get("version").get("sizeBytes").asInt())
-                            .isEqualTo(TWO_CHUNKS);
+                    assertThat(object.get("version").get("sizeBytes").asInt()).isEqualTo(ONE_CHUNK);
                     assertThat(object.get("body").get("chunks")).isNotEmpty();
                     for (JsonNode chunk : object.get("body").get("chunks")) {
                         Set<String> nodes = new HashSet<>();

@@ -387,18 +387,15 @@ public record CyxConfig(
     /** Settings of the data path. */
     public record Ingest(
             @Doc(
-                            "plaintext size of a chunk, the unit of erasure coding; 0: derive it"
-                                    + " from bandwidth and latency")
+                            "plaintext size of a chunk, the unit of placement and repair, up to"
+                                    + " 64MiB; 0: 32MiB, or less for slow clients")
                     @Default("0")
                     ByteSize chunkSize,
-            @Doc("bandwidth to the nodes in bytes per second, used to choose the chunk size")
+            @Doc("bandwidth to the nodes in bytes per second; sets an upload's bytes in flight")
                     @Default("1GiB")
                     ByteSize bandwidth,
-            @Doc("response time of a node, used to choose the chunk size") @Default("4ms")
+            @Doc("response time of a node; sets an upload's bytes in flight") @Default("4ms")
                     Duration latency,
-            @Doc("minimum chunk size when it is derived from bandwidth and latency")
-                    @Default("1MiB")
-                    ByteSize chunkSizeMin,
             @Doc("objects up to this size are stored inline in the log instead of in shards")
                     @Default("16KiB")
                     ByteSize inlineSizeMax,

@@ -4,7 +4,6 @@ import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.ingest.DataPath;
 import io.cyxcloud.ingest.api.IngestConfig;
-import io.cyxcloud.ingest.core.ChunkPlan;
 import io.cyxcloud.ingest.core.ChunkSizing;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.keys.SecretCipher;
@@ -65,9 +64,6 @@ final class GatewayRole {
     private static final String PROBE_BUCKET = "-";
 
     private static final Duration IDENTITIES_DEADLINE = Duration.ofSeconds(10);
-
-    /** The initial chunk size for a stream of unknown length. */
-    private static final int UNKNOWN_LENGTH_CHUNK_BYTES = 4 << 20;
 
     private GatewayRole() {}
 
@@ -320,19 +316,9 @@ final class GatewayRole {
     }
 
     private static ChunkSizing chunkSizing(CyxConfig.Ingest config) {
-        if (config.chunkSize().bytes() > 0) {
-            return new ChunkSizing.Fixed(config.chunkSize().toInt());
-        }
-        long largest = config.bytesInFlightMax().bytes() / IngestConfig.CHUNKS_IN_MEMORY_MIN;
-        return new ChunkSizing.BandwidthDelay(
-                config.bandwidth().bytes(),
-                Math.toIntExact(config.latency().toMillis()),
-                config.chunkSizeMin().toInt(),
-                (int)
-                        Math.min(
-                                ChunkPlan.CHUNK_SIZE_BYTES_MAX,
-                                largest - largest % ChunkPlan.SEGMENT_BYTES),
-                UNKNOWN_LENGTH_CHUNK_BYTES);
+        return config.chunkSize().bytes() > 0
+                ? new ChunkSizing.Fixed(config.chunkSize().toInt())
+                : ChunkSizing.Adaptive.DEFAULT;
     }
 
     private static int cores(CyxConfig.Ingest config) {
@@ -346,12 +332,14 @@ final class GatewayRole {
                     chunkSizing(config),
                     config.inlineSizeMax().toInt(),
                     config.bytesInFlightMax().bytes(),
-                    defaults.chunksInFlightMax(),
+                    IngestConfig.stripesInFlight(
+                            config.bandwidth().bytes(), config.latency().toMillis()),
                     cores(config),
                     defaults.admissionTimeoutMs(),
                     defaults.hedgeDelayMinMs(),
                     defaults.hedgeDelayMaxMs(),
-                    config.lease().toMillis());
+                    config.lease().toMillis(),
+                    defaults.stallGraceMs());
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new OperatorException("ingest: " + e.getMessage(), e);
         }

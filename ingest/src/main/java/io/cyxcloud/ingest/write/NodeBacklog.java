@@ -1,0 +1,84 @@
+package io.cyxcloud.ingest.write;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tracks how far one node is behind a writer's other nodes. Its backlog is the memory of the
+ * stripes that the write quorum has consumed and this node has not.
+ *
+ * <p>Writers wait for a node that is too far behind, so that a slow node loses no shard. Once they
+ * have waited for the grace period without any progress, the node is stalled: it gets no more
+ * shards until it consumes a piece or its requests have ended. Waiting is counted in short ticks,
+ * so a pause of this process does not count against the node. Thread-safe.
+ */
+final class NodeBacklog {
+    static final long TICK_MS = 100;
+
+    private static final long TICK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2 * TICK_MS);
+
+    private final long bytesMax;
+    private final long graceNanos;
+    private volatile long bytes;
+    private volatile boolean stalled;
+    private boolean awaited;
+    private long lastTickNanos;
+    private long waitedNanos;
+
+    NodeBacklog(long bytesMax, int graceMs) {
+        this.bytesMax = bytesMax;
+        this.graceNanos = TimeUnit.MILLISECONDS.toNanos(graceMs);
+    }
+
+    boolean isStalled() {
+        return stalled;
+    }
+
+    synchronized void add(long stripeBytes) {
+        bytes += stripeBytes;
+    }
+
+    /**
+     * Records the end of a request.
+     *
+     * @param addedBytes the bytes that were added for it, or 0
+     */
+    void requestEnded(long addedBytes, boolean consumed) {
+        if (bytes == 0) {
+            return;
+        }
+        synchronized (this) {
+            bytes -= addedBytes;
+            if (consumed || bytes == 0) {
+                stalled = false;
+                awaited = false;
+                waitedNanos = 0;
+            }
+            if (bytes <= bytesMax) {
+                notifyAll();
+            }
+        }
+    }
+
+    /** Records that a writer is waiting for this node. Called at least once per tick. */
+    synchronized void tick() {
+        if (bytes > 0) {
+            long nowNanos = System.nanoTime();
+            waitedNanos += awaited ? Math.min(nowNanos - lastTickNanos, TICK_NANOS_MAX) : 0;
+            awaited = true;
+            lastTickNanos = nowNanos;
+            stalled = waitedNanos >= graceNanos;
+        }
+    }
+
+    /** Blocks until the backlog is within its limit or the node is stalled. */
+    void awaitWithinLimit() throws InterruptedException {
+        if (bytes <= bytesMax) {
+            return;
+        }
+        synchronized (this) {
+            for (tick(); bytes > bytesMax && !stalled; tick()) {
+                wait(TICK_MS);
+            }
+        }
+    }
+}
