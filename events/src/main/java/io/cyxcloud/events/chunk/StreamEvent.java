@@ -1,8 +1,12 @@
 package io.cyxcloud.events.chunk;
 
+import io.cyxcloud.events.object.PackShape;
+import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
 import java.util.List;
 
 /**
@@ -50,6 +54,55 @@ public sealed interface StreamEvent {
             this(stream, owner, partition, offset, atMs, false);
         }
     }
+
+    /** An event about one member of a pack. */
+    sealed interface ForPack extends ForStream {}
+
+    /**
+     * A version's bytes are an entry of the pack.
+     *
+     * @param removedMs log time at which the version was deleted or overwritten; 0 if it exists
+     * @param index zero-based number of the entry
+     * @param lengthBytes plaintext length of the entry
+     * @param small whether the pack is worth merging with others
+     */
+    record PackReferenced(
+            StreamId stream,
+            BucketId bucket,
+            String key,
+            ExactVersion version,
+            long removedMs,
+            int index,
+            long lengthBytes,
+            int entryCount,
+            boolean small,
+            int partition,
+            long offset,
+            long atMs)
+            implements ForPack {
+        public PackReferenced {
+            if (index < 0 || index >= entryCount || entryCount > PackShape.ENTRIES_MAX) {
+                throw new IllegalArgumentException(
+                        "a pack cannot have entry " + index + " of " + entryCount);
+            }
+        }
+    }
+
+    /**
+     * A version released its entry of the pack.
+     *
+     * @param removedMs log time at which the version was deleted or overwritten; 0 if it existed
+     *     before this event
+     */
+    record PackReleased(
+            StreamId stream,
+            VersionId version,
+            long removedMs,
+            PackRelease cause,
+            int partition,
+            long offset,
+            long atMs)
+            implements ForPack {}
 
     /**
      * The watermark of an object partition, broadcast to every chunk partition. All commands with a

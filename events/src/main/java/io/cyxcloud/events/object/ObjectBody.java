@@ -25,12 +25,32 @@ public sealed interface ObjectBody {
         };
     }
 
+    /** Returns this body with another lease end, Unix ms, for a commit that reuses its data. */
+    default ObjectBody withLease(long endMs) {
+        return switch (this) {
+            case Inline inline -> inline;
+            case Packed p ->
+                    new Packed(
+                            p.pack, p.index, p.offsetBytes, p.lengthBytes, p.key, endMs, p.shape);
+            case Streamed(var streams) ->
+                    new Streamed(streams.stream().map(stream -> stream.withLease(endMs)).toList());
+        };
+    }
+
     /**
      * The encrypted content of a small object, stored in the log itself.
      *
      * @param ciphertext empty in events and in stored rows; the command has the bytes
      */
-    record Inline(WrappedKey key, Bytes ciphertext, long lengthBytes) implements ObjectBody {}
+    record Inline(WrappedKey key, Bytes ciphertext, long lengthBytes) implements ObjectBody {
+        public Inline withCiphertext(byte[] bytes) {
+            return new Inline(key, Bytes.copyOf(bytes), lengthBytes);
+        }
+
+        public Inline withoutCiphertext() {
+            return new Inline(key, Bytes.EMPTY, lengthBytes);
+        }
+    }
 
     /**
      * Content stored as one entry of a pack. It is encrypted like an inline body, so its ciphertext
@@ -66,11 +86,6 @@ public sealed interface ObjectBody {
         /** Returns the pack's only chunk. */
         public ChunkId chunk() {
             return new ChunkId(pack, 0);
-        }
-
-        /** Returns this body with another lease end, Unix ms. */
-        public Packed withLease(long endMs) {
-            return new Packed(pack, index, offsetBytes, lengthBytes, key, endMs, shape);
         }
     }
 

@@ -22,9 +22,10 @@ public record PackShape(
     public static final int ENTRIES_MAX = 4_096;
 
     /**
-     * Nodes pad a shard by up to 4 KiB. From this size on, 10+4 takes at most 1.6 times the data.
+     * Nodes pad a shard by up to 4 KiB, which is 4% of this size. At 10+4 a pack then takes at most
+     * 1.6 times the data.
      */
-    private static final int SHARD_BYTES_MIN = 32 << 10;
+    private static final int SHARD_BYTES_MIN = 96 << 10;
 
     public PackShape {
         datacenters = List.copyOf(datacenters);
@@ -39,9 +40,9 @@ public record PackShape(
         return scheme.shardSizeBytes(lengthBytes);
     }
 
-    /** Returns whether the shards are so small that merging the pack with others saves space. */
+    /** Returns whether the pack has small shards and room for another pack of its size. */
     public boolean isSmall() {
-        return shardSizeBytes() < SHARD_BYTES_MIN;
+        return shardSizeBytes() < SHARD_BYTES_MIN && entryCount <= ENTRIES_MAX / 2;
     }
 
     /** Returns the placement rules that apply to the chunk. */

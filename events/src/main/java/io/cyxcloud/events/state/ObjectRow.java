@@ -1,5 +1,6 @@
 package io.cyxcloud.events.state;
 
+import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.UploadId;
@@ -53,6 +54,10 @@ public record ObjectRow(
 
     public ObjectRow withVersion(ObjectVersion newVersion) {
         return new ObjectRow(newVersion, lastCommand, fromUpload, sequence, nullVersion, sinceMs);
+    }
+
+    public ObjectRow withBody(ObjectBody body) {
+        return withVersion(version.withBody(body));
     }
 
     public ObjectRow withSince(long nowMs) {

@@ -3,12 +3,14 @@ package io.cyxcloud.events.state;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.OwnerId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stored reference and garbage collection state of a stream. Times are Unix ms, and 0 means
  * none.
  *
- * @param owners ids of the owners that currently reference the stream, sorted; usually one
+ * @param owners ids of the owners that currently reference the stream, sorted; usually one, and
+ *     empty for a pack
  * @param sources last folded reference or release from each object partition; empty if the stream
  *     was never referenced
  * @param chunkCount number of chunks according to the owners; 0 before the first reference
@@ -16,11 +18,13 @@ import java.util.List;
  * @param placed whether the lease end comes from a placement, as opposed to an estimate from an
  *     acknowledgement
  * @param checkMs when to check that the stream was committed and its chunks are durable, Unix ms
- * @param releasedMs when an owner last released the stream, Unix ms
+ * @param releasedMs when an owner last released the stream, Unix ms; for a pack without owners, the
+ *     latest removal of a member that the history still needs
  * @param nextChunk index at which the scan of a released stream's chunks resumes
  * @param dueMs time of the next evaluation, as stored in the due-time index, Unix ms
  * @param nodes all nodes in the stream's chunk rows, sorted, as stored in the node-to-stream index
  * @param deleteRoundCount consecutive rounds of delete commands sent for the remaining shards
+ * @param pack totals of the members if the stream is a referenced pack; otherwise null
  */
 public record StreamRow(
         List<OwnerId> owners,
@@ -34,15 +38,50 @@ public record StreamRow(
         int nextChunk,
         long dueMs,
         List<NodeId> nodes,
-        int deleteRoundCount) {
+        int deleteRoundCount,
+        @Nullable PackRow pack) {
     public static final StreamRow EMPTY =
             new StreamRow(
-                    List.of(), List.of(), 0, 0, false, 0, 0, StreamPhase.KEPT, 0, 0, List.of(), 0);
+                    List.of(),
+                    List.of(),
+                    0,
+                    0,
+                    false,
+                    0,
+                    0,
+                    StreamPhase.KEPT,
+                    0,
+                    0,
+                    List.of(),
+                    0,
+                    null);
 
     public StreamRow {
         owners = List.copyOf(owners);
         sources = List.copyOf(sources);
         nodes = List.copyOf(nodes);
+    }
+
+    /** Returns whether an existing version or an upload references the stream. */
+    public boolean isOwned() {
+        return !owners.isEmpty() || (pack != null && pack.ownerCount() > 0);
+    }
+
+    public StreamRow withPack(PackRow newPack, long newReleasedMs) {
+        return new StreamRow(
+                owners,
+                sources,
+                chunkCount,
+                leaseEndMs,
+                placed,
+                checkMs,
+                newReleasedMs,
+                phase,
+                nextChunk,
+                dueMs,
+                nodes,
+                deleteRoundCount,
+                newPack);
     }
 
     public StreamRow withNodes(List<NodeId> updatedNodes) {
@@ -66,7 +105,8 @@ public record StreamRow(
                 nextChunk,
                 dueMs,
                 nodes,
-                deleteRoundCount);
+                deleteRoundCount,
+                pack);
     }
 
     private StreamRow with(long newDueMs, List<NodeId> newNodes) {
@@ -82,6 +122,7 @@ public record StreamRow(
                 nextChunk,
                 newDueMs,
                 newNodes,
-                deleteRoundCount);
+                deleteRoundCount,
+                pack);
     }
 }

@@ -44,6 +44,12 @@ public record StreamManifest(
         this(stream, chunkSizeBytes, chunkCount, lengthBytes, key, chunkSizeBytes, 0);
     }
 
+    /** Returns this manifest with another lease end, Unix ms. */
+    public StreamManifest withLease(long endMs) {
+        return new StreamManifest(
+                stream, chunkSizeBytes, chunkCount, lengthBytes, key, chunkSizeBytesMax, endMs);
+    }
+
     public ChunkSizes sizes() {
         return new ChunkSizes(chunkSizeBytes, chunkSizeBytesMax);
     }

@@ -2,6 +2,8 @@ package io.cyxcloud.cli.objects;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cyxcloud.events.chunk.StreamEvent.PackReferenced;
+import io.cyxcloud.events.chunk.StreamEvent.PackReleased;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
@@ -33,6 +35,7 @@ import io.cyxcloud.server.json.EventJson;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -59,6 +62,17 @@ record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object even
             case DataRelocated moved -> streams(moved.body());
             case PartCommitted(_, _, _, var part) -> List.of(part.stream().stream());
             default -> List.of();
+        };
+    }
+
+    /** Returns the version that this event writes, relocates, or adds to or removes from a pack. */
+    Optional<VersionId> version() {
+        return switch (event) {
+            case ObjectCommitted committed -> Optional.of(committed.version().id());
+            case DataRelocated moved -> Optional.of(moved.version());
+            case PackReferenced referenced -> Optional.of(referenced.version().id());
+            case PackReleased released -> Optional.of(released.version());
+            default -> Optional.empty();
         };
     }
 

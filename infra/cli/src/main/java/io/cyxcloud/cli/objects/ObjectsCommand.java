@@ -16,6 +16,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.Metadata;
@@ -148,7 +149,16 @@ public final class ObjectsCommand {
                             .flatMap(entry -> entry.streams().stream())
                             .map(stream -> Bytes.copyOf(RecordKeys.ofStream(stream)))
                             .collect(Collectors.toSet());
-            found.addAll(read(kafka, STREAM_TOPICS, sinceMs, streams));
+            Set<VersionId> versions =
+                    found.stream()
+                            .flatMap(entry -> entry.version().stream())
+                            .collect(Collectors.toSet());
+            for (HistoryEntry entry : read(kafka, STREAM_TOPICS, sinceMs, streams)) {
+                // A pack also has the events of its other members.
+                if (entry.version().map(versions::contains).orElse(true)) {
+                    found.add(entry);
+                }
+            }
             found.sort(Comparator.comparingLong(HistoryEntry::atMs));
         }
         if (found.isEmpty()) {

@@ -1,7 +1,6 @@
 package io.cyxcloud.e2e.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
@@ -10,8 +9,12 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
@@ -94,19 +97,27 @@ public final class GarbageChecker {
 
     private void accept(ObjectEvent event) {
         if (event instanceof ObjectCommitted commit) {
-            needed.remove(commit.key());
-        }
-        if (event instanceof ObjectCommitted commit
-                && commit.version().body() instanceof Streamed streamed) {
-            Set<StreamId> streams =
-                    streamed.streams().stream().map(s -> s.stream()).collect(Collectors.toSet());
-            needed.put(commit.key(), streams);
-            committed.addAll(streams);
+            needed.put(commit.key(), streams(commit.version().body()));
+            committed.addAll(streams(commit.version().body()));
+        } else if (event instanceof DataRelocated moved) {
+            committed.addAll(streams(moved.body()));
+            if (!moved.removed()) {
+                needed.put(moved.key(), streams(moved.body()));
+            }
         } else if (event instanceof PartCommitted part) {
             committed.add(part.part().stream().stream());
         } else if (event instanceof ObjectDeleted deletion) {
             needed.remove(deletion.key());
         }
+    }
+
+    private static Set<StreamId> streams(ObjectBody body) {
+        return switch (body) {
+            case Inline _ -> Set.of();
+            case Packed packed -> Set.of(packed.pack());
+            case Streamed streamed ->
+                    streamed.streams().stream().map(s -> s.stream()).collect(Collectors.toSet());
+        };
     }
 
     private <T> void each(Topic<T> topic, Consumer<T> sink) {

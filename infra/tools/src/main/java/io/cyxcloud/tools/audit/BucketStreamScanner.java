@@ -15,14 +15,12 @@ import io.cyxcloud.events.query.VersionsQuery;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.BucketId;
-import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.tools.audit.core.StreamUse;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,11 +82,7 @@ final class BucketStreamScanner {
         ObjectRow row = metadata.find(bucket.bucket(), key, version).row();
         return row == null
                 ? List.of()
-                : streams(row.version().body())
-                        .<StreamUse>map(stream ->
-                                new StreamUse.OfVersion(
-                                        bucket.name(), bucket.bucket(), key, version, stream))
-                        .toList();
+                : uses(bucket.name(), bucket.bucket(), key, version, row.version().body());
     }
 
     /**
@@ -104,21 +98,42 @@ final class BucketStreamScanner {
             case StreamUse.OfVersion of -> {
                 ObjectRow row = metadata.find(of.bucket(), of.key(), of.version()).row();
                 yield row != null
-                        && streams(row.version().body())
-                                .anyMatch(stream -> stream.equals(of.stream()));
+                        && uses(
+                                        of.bucketName(),
+                                        of.bucket(),
+                                        of.key(),
+                                        of.version(),
+                                        row.version().body())
+                                .contains(of);
             }
             case StreamUse.OfPart of ->
                     parts(of.bucket(), of.key(), of.upload(), of.part() - 1).stream()
                             .flatMap(page -> page.parts().stream())
                             .map(UploadPart::stream)
-                            .anyMatch(stream -> stream.equals(of.stream()));
+                            .anyMatch(stream -> stream.equals(of.manifest()));
         };
     }
 
-    private static Stream<StreamManifest> streams(ObjectBody body) {
+    private static List<StreamUse> uses(
+            String name, BucketId bucket, String key, VersionName version, ObjectBody body) {
         return switch (body) {
-            case Inline _, Packed _ -> Stream.of();
-            case Streamed streamed -> streamed.streams().stream();
+            case Inline _ -> List.of();
+            case Packed packed ->
+                    List.of(
+                            new StreamUse.OfVersion(
+                                    name, bucket, key, version, packed.pack(), 1, true));
+            case Streamed streamed ->
+                    streamed.streams().stream()
+                            .<StreamUse>map(one ->
+                                    new StreamUse.OfVersion(
+                                            name,
+                                            bucket,
+                                            key,
+                                            version,
+                                            one.stream(),
+                                            one.chunkCount(),
+                                            false))
+                            .toList();
         };
     }
 }

@@ -3,6 +3,7 @@ package io.cyxcloud.tools.audit;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.chunk.ShardState;
+import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.query.HeldShard;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
@@ -24,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 
 /**
  * Audits one stream by comparing its chunk metadata with the shards on the nodes. Blocking and
@@ -31,11 +34,15 @@ import java.util.TreeMap;
  */
 final class StreamAudit {
     private static final int CHUNKS_PER_PAGE = 200;
+    private static final int PACKS_MAX = 100_000;
 
     private final Metadata metadata;
     private final NodeShards nodes;
     private final AuditCounts counts;
     private final boolean deep;
+
+    /** Guarded by itself. A pack that was evicted is only checked again. */
+    private final Map<StreamId, FutureTask<List<Finding>>> packs = BoundedMaps.lru(PACKS_MAX);
 
     /**
      * Creates a stream audit.
@@ -49,8 +56,41 @@ final class StreamAudit {
         this.deep = deep;
     }
 
+    /** Checks a stream. A pack is checked once, and its findings apply to each of its members. */
     void check(StreamUse use, Findings findings) {
-        int chunkCount = use.stream().chunkCount();
+        if (!(use instanceof StreamUse.OfVersion version && version.packed())) {
+            checkStream(use, findings);
+            return;
+        }
+        FutureTask<List<Finding>> task;
+        synchronized (packs) {
+            task =
+                    packs.computeIfAbsent(
+                            use.stream(),
+                            _ ->
+                                    new FutureTask<>(() -> {
+                                        Findings ofPack = Findings.perUse();
+                                        checkStream(use, ofPack);
+                                        return ofPack.all();
+                                    }));
+        }
+        task.run(); // Only the first call has an effect.
+        try {
+            task.get()
+                    .forEach(finding ->
+                            findings.add(finding.use() == null ? finding : finding.withUse(use)));
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException failure
+                    ? failure
+                    : new IllegalStateException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the audit was interrupted", e);
+        }
+    }
+
+    private void checkStream(StreamUse use, Findings findings) {
+        int chunkCount = use.chunkCount();
         for (int first = 0;
                 first < chunkCount && !findings.shouldStop();
                 first += CHUNKS_PER_PAGE) {
@@ -60,7 +100,7 @@ final class StreamAudit {
     }
 
     private void check(StreamUse use, int first, int count, Findings findings) {
-        StreamId stream = use.stream().stream();
+        StreamId stream = use.stream();
         List<ChunkLocation> locations = metadata.chunks(stream, first, count);
         Map<Integer, ChunkLocation> byIndex = new HashMap<>();
         locations.forEach(location -> byIndex.put(location.chunk().index(), location));

@@ -4,10 +4,10 @@ import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectEvent;
-import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
 import io.cyxcloud.server.logcopy.Archive;
 import io.cyxcloud.server.logcopy.ManifestChain;
@@ -30,6 +30,8 @@ final class LoggedObjects implements AutoCloseable {
             RecordDecoder.lenient(Topics.BUCKET_EVENTS);
     private static final RecordDecoder<ObjectEvent> OBJECTS =
             RecordDecoder.lenient(Topics.OBJECT_EVENTS);
+    private static final RecordDecoder<ObjectCommand> COMMANDS =
+            RecordDecoder.lenient(Topics.OBJECT_COMMANDS);
 
     private final InlineObjectFold objects = new InlineObjectFold();
     private final Path directory;
@@ -66,34 +68,25 @@ final class LoggedObjects implements AutoCloseable {
         if (ciphertext == null) {
             throw new IllegalStateException("the inline body is not in this export");
         }
-        return new Inline(body.key(), Bytes.copyOf(ciphertext), body.lengthBytes());
+        return body.withCiphertext(ciphertext);
     }
 
     private void fold(LoggedRecord record) {
         if (record.topic().equals(Topics.BUCKET_EVENTS.name())) {
             record.read(BUCKETS).ifPresent(objects::apply);
         } else if (record.topic().equals(Topics.OBJECT_EVENTS.name())) {
-            record.read(OBJECTS).map(this::spillBody).ifPresent(objects::apply);
+            record.read(OBJECTS).ifPresent(objects::apply);
+        } else if (record.topic().equals(Topics.OBJECT_COMMANDS.name())) {
+            record.read(COMMANDS).ifPresent(this::spillBody);
         }
     }
 
-    /** Spills the bytes of an inline body to disk and returns the event without them. */
-    private ObjectEvent spillBody(ObjectEvent event) {
-        if (!(event instanceof ObjectCommitted committed)
-                || !(committed.version().body() instanceof Inline body)) {
-            return event;
+    /** Spills the bytes of an inline body to disk. Only its command has them. */
+    private void spillBody(ObjectCommand command) {
+        if (command instanceof CommitObject commit
+                && commit.version().body() instanceof Inline body) {
+            bytes.put(rowKey(body), body.ciphertext().toArray());
         }
-        bytes.put(rowKey(body), body.ciphertext().toArray());
-        return new ObjectCommitted(
-                committed.commandId(),
-                committed.bucket(),
-                committed.key(),
-                committed
-                        .version()
-                        .withBody(new Inline(body.key(), Bytes.EMPTY, body.lengthBytes())),
-                committed.fromUpload(),
-                committed.sequence(),
-                committed.nullVersion());
     }
 
     private static org.apache.kafka.common.utils.Bytes rowKey(Inline body) {

@@ -204,7 +204,7 @@ public interface Metadata extends AutoCloseable {
 
     /**
      * Returns a page of one object partition's existing, non-empty inline versions with their
-     * bytes, oldest first. A page ends after about 1 MiB. It may lack the latest writes.
+     * bytes, oldest first. A page may end early, at about 1 MiB. It may lack the latest writes.
      *
      * @param beforeMs only versions modified before this time, Unix ms
      * @param after the previous page's cursor; empty for the first page

@@ -48,6 +48,7 @@ public final class ChunkAggregate implements Aggregate<Void> {
     private final GarbageLimits limits;
     private final List<Input<?, Void>> inputs;
     private final ChunkTables tables;
+    private final PackTables packs;
     private final ObjectWatermarks watermarks;
     private final ReceivedReferences references;
     private final NodeScanner nodes;
@@ -86,7 +87,8 @@ public final class ChunkAggregate implements Aggregate<Void> {
         this.watermarks = new ObjectWatermarks(tables);
         this.references = new ReceivedReferences(context.rows(), context.evidence());
         this.nodes = new NodeScanner(tables, scannedChunksPerStepMax);
-        this.trims = new TrimScan(context.rows(), tables);
+        this.packs = new PackTables(context.rows(), this.limits);
+        this.trims = new TrimScan(context.rows(), tables, packs);
         this.view = openView.apply(nodes::unavailable);
         this.sweepPunctuator = context.punctuator(SWEEP_TICK, this::sweepStep);
         this.scanPunctuator = context.punctuator(SCAN_TICK, _ -> scanStep());
@@ -123,14 +125,18 @@ public final class ChunkAggregate implements Aggregate<Void> {
             case StreamEvent.ForStream ofStream -> {
                 references.add(ofStream);
                 StreamRow before = tables.stream(ofStream.stream());
+                StreamRow row = before == null ? StreamRow.EMPTY : before;
                 StreamRow after =
-                        StreamFold.apply(
-                                before == null ? StreamRow.EMPTY : before, ofStream, limits);
-                if (after.phase() != StreamPhase.KEPT && !after.owners().isEmpty()) {
+                        ofStream instanceof StreamEvent.ForPack ofPack
+                                ? packs.apply(row, ofPack, trims.latest())
+                                : StreamFold.apply(row, ofStream, limits);
+                if (after.phase() != StreamPhase.KEPT && after.isOwned()) {
                     LOG.error(
                             "stream {} is referenced although it was released", ofStream.stream());
                 }
-                tables.replace(ofStream.stream(), before, after);
+                if (!after.equals(row)) {
+                    tables.replace(ofStream.stream(), before, after);
+                }
             }
         }
     }
@@ -160,7 +166,14 @@ public final class ChunkAggregate implements Aggregate<Void> {
 
     private Change<Void> change(ChunkDecision decision, InputRecord at) {
         return change(
-                () -> tables.store(decision),
+                () -> {
+                    tables.store(decision);
+                    ChunkDecision.StreamChange stream = decision.stream();
+                    if (stream != null && stream.after().pack() != null) {
+                        trims.applyTo(
+                                decision.chunk().stream()); // A placement changes the due time.
+                    }
+                },
                 () -> {
                     ChunkOutputs outputs = newOutputs();
                     outputs.addEvents(decision.events(), at);

@@ -2,6 +2,7 @@ package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.state.ChunkRow;
+import io.cyxcloud.events.state.PackRow;
 import io.cyxcloud.events.state.StreamPhase;
 import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.placement.store.DigestFilter;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>the progress of garbage sweeps and node scans, including deletions and tombstones;
  *   <li>streams without a known placement, whose lease starts at a sweep;
+ *   <li>the times from which a pack is compacted or deleted;
  *   <li>positions, which a digest lists separately.
  * </ul>
  */
@@ -27,7 +29,7 @@ final class ChunkDigestFilter implements DigestFilter {
         return switch (key.get()[0]) {
             case 'c' -> chunk(row);
             case 't' -> stream(row);
-            case 0, 'h', 'q', 'w', 'W' -> null;
+            case 0, 'h', 'q', 'w', 'P', 'W' -> null;
             default -> row;
         };
     }
@@ -44,6 +46,7 @@ final class ChunkDigestFilter implements DigestFilter {
         if (row.phase() != StreamPhase.KEPT || (!row.placed() && row.sources().isEmpty())) {
             return null;
         }
+        PackRow pack = row.pack();
         return STREAM.encode(
                 new StreamRow(
                         row.owners(),
@@ -52,11 +55,12 @@ final class ChunkDigestFilter implements DigestFilter {
                         row.placed() ? row.leaseEndMs() : 0,
                         row.placed(),
                         0,
-                        row.releasedMs(),
+                        pack == null ? row.releasedMs() : 0,
                         StreamPhase.KEPT,
                         0,
                         0,
                         row.nodes(),
-                        0));
+                        0,
+                        pack == null ? null : pack.withTimes(0, 0, 0)));
     }
 }

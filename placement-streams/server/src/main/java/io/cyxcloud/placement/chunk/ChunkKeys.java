@@ -1,7 +1,9 @@
 package io.cyxcloud.placement.chunk;
 
+import io.cyxcloud.events.query.CompactionReason;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.store.KeyBuilder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +14,8 @@ import org.apache.kafka.common.utils.Bytes;
  * Builds the keys of the chunk store; {@link StoreKeys} has the conventions. Sizes are in bytes.
  *
  * <pre>
+ * 'M'  stream(16) removed(8) version(16)          member of a pack; removed is 0 while it exists
+ * 'P'  reason(1) since(8) stream(16)              index of packs to compact; no value
  * 'T'  partition(4)                               latest history trim of an object partition
  * 'W'                                             a scan for trimmed streams is pending; no value
  * 'c'  stream(16) index(4)                        chunk
@@ -84,8 +88,8 @@ final class ChunkKeys {
         return new KeyBuilder('h').escaped(node.value()).key();
     }
 
-    /** Extracts the stream id from a key built by {@link #streamOnNode}. */
-    static StreamId streamOfNodeIndexKey(Bytes row) {
+    /** Extracts the stream id from a key of the node index or the compaction index. */
+    static StreamId indexedStream(Bytes row) {
         ByteBuffer key = ByteBuffer.wrap(row.get(), row.get().length - UUID_BYTES, UUID_BYTES);
         return new StreamId(new UUID(key.getLong(), key.getLong()));
     }
@@ -106,5 +110,46 @@ final class ChunkKeys {
 
     static Bytes trimScan() {
         return new KeyBuilder('W').key();
+    }
+
+    static Bytes member(StreamId pack, long removedMs, VersionId version) {
+        return new KeyBuilder('M').uuid(pack.value()).number(removedMs).uuid(version.value()).key();
+    }
+
+    /** Returns the key prefix of all members of a pack. */
+    static Bytes members(StreamId pack) {
+        return new KeyBuilder('M').uuid(pack.value()).key();
+    }
+
+    /** Extracts the removal time in Unix ms from a member's key. */
+    static long memberRemovedMs(Bytes row) {
+        return ByteBuffer.wrap(row.get()).getLong(1 + UUID_BYTES);
+    }
+
+    static VersionId memberVersion(Bytes row) {
+        ByteBuffer key = ByteBuffer.wrap(row.get(), 1 + UUID_BYTES + Long.BYTES, UUID_BYTES);
+        return new VersionId(new UUID(key.getLong(), key.getLong()));
+    }
+
+    static Bytes compaction(CompactionReason reason, long sinceMs, StreamId pack) {
+        return compactions(reason).number(sinceMs).uuid(pack.value()).key();
+    }
+
+    /**
+     * Returns the exclusive upper bound of the keys of packs that a reason applied to before a
+     * time.
+     */
+    static Bytes compactionsBefore(CompactionReason reason, long sinceMs) {
+        return compactions(reason).number(Math.max(0, sinceMs)).key();
+    }
+
+    private static KeyBuilder compactions(CompactionReason reason) {
+        char code =
+                switch (reason) {
+                    case PURGE -> 'p';
+                    case GARBAGE -> 'g';
+                    case SMALL -> 's';
+                };
+        return new KeyBuilder('P').number(code, 1);
     }
 }

@@ -1,9 +1,11 @@
 package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.query.CompactionReason;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.NodesDownRow;
 import io.cyxcloud.events.state.ScanCursorRow;
+import io.cyxcloud.events.state.StreamPhase;
 import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.state.WatermarkRow;
 import io.cyxcloud.events.value.ChunkId;
@@ -11,6 +13,7 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.chunk.core.ChunkDecision;
 import io.cyxcloud.placement.chunk.core.ChunkState;
+import io.cyxcloud.placement.chunk.core.PackFold;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.ArrayList;
@@ -28,10 +31,12 @@ import org.jspecify.annotations.Nullable;
  * and by node.
  */
 final class ChunkTables implements ChunkState {
-    private static final AvroCodec<StreamRow> STREAM = AvroCodec.strict(StreamRow.class);
+    static final AvroCodec<StreamRow> STREAM = AvroCodec.strict(StreamRow.class);
     private static final AvroCodec<NodesDownRow> DOWN = AvroCodec.strict(NodesDownRow.class);
     private static final AvroCodec<ScanCursorRow> SCAN = AvroCodec.strict(ScanCursorRow.class);
     private static final AvroCodec<WatermarkRow> WATERMARK = AvroCodec.strict(WatermarkRow.class);
+
+    private static final List<CompactionReason> REASONS = List.of(CompactionReason.values());
 
     private final Rows rows;
 
@@ -88,7 +93,7 @@ final class ChunkTables implements ChunkState {
         return rows.find(STREAM, ChunkKeys.stream(stream));
     }
 
-    /** Writes the changes to a stream's row and updates the due-time and node indexes. */
+    /** Writes the changes to a stream's row and updates the indexes. */
     void replace(StreamId stream, @Nullable StreamRow before, @Nullable StreamRow after) {
         long dueBefore = before == null ? 0 : before.dueMs();
         long dueAfter = after == null ? 0 : after.dueMs();
@@ -109,10 +114,37 @@ final class ChunkTables implements ChunkState {
             without(nodesAfter, nodesBefore)
                     .forEach(node -> rows.mark(ChunkKeys.streamOnNode(node, stream)));
         }
+        if (isKeptPack(before) || isKeptPack(after)) {
+            replacePack(stream, before, after);
+        }
         if (after == null) {
             rows.drop(ChunkKeys.stream(stream));
         } else if (!after.equals(before)) {
             rows.put(STREAM, ChunkKeys.stream(stream), after);
+        }
+    }
+
+    static boolean isKeptPack(@Nullable StreamRow row) {
+        return row != null && row.pack() != null && row.phase() == StreamPhase.KEPT;
+    }
+
+    /** Updates the compaction index, and drops the members of a pack that is being released. */
+    private void replacePack(StreamId pack, @Nullable StreamRow before, @Nullable StreamRow after) {
+        for (CompactionReason reason : REASONS) {
+            long beforeMs = PackFold.compactionMs(before, reason);
+            long afterMs = PackFold.compactionMs(after, reason);
+            if (beforeMs != afterMs && beforeMs > 0) {
+                rows.drop(ChunkKeys.compaction(reason, beforeMs, pack));
+            }
+            if (beforeMs != afterMs && afterMs > 0) {
+                rows.mark(ChunkKeys.compaction(reason, afterMs, pack));
+            }
+        }
+        if (!isKeptPack(after)) {
+            Bytes prefix = ChunkKeys.members(pack);
+            List<Bytes> members = new ArrayList<>();
+            rows.scan(prefix, StoreKeys.after(prefix), (key, _) -> members.add(key));
+            members.forEach(rows::drop);
         }
     }
 
@@ -151,7 +183,7 @@ final class ChunkTables implements ChunkState {
                 ChunkKeys.streamOnNode(node, first),
                 StoreKeys.after(ChunkKeys.streamsOnNode(node)),
                 (key, _) -> {
-                    streams.add(ChunkKeys.streamOfNodeIndexKey(key));
+                    streams.add(ChunkKeys.indexedStream(key));
                     return streams.size() < countMax;
                 });
         return streams;

@@ -3,7 +3,11 @@ package io.cyxcloud.placement.chunk;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.events.query.MetadataQuery.FindPackMembers;
+import io.cyxcloud.events.query.MetadataQuery.FindPacks;
 import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.events.query.MetadataResponse.PackMembersResponse;
+import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.value.ChunkId;
@@ -33,6 +37,7 @@ public final class ChunkView implements PartitionView {
     private final OpenPartition<Void> open;
     private final OpenPartition<Void> shardEvents;
     private final Rows rows;
+    private final long horizonMs;
     private final PartitionDigester digests;
     private final CachedRowCounter<List<ChunkCount>> counts;
     private final Supplier<UnavailableNodes> unavailable;
@@ -42,12 +47,15 @@ public final class ChunkView implements PartitionView {
      *
      * @param open tracks the applied offset of placements
      * @param shardEvents tracks the applied offset of shard events
+     * @param horizonMs the history window
      */
     public ChunkView(
             OpenPartition<Void> open,
             OpenPartition<Void> shardEvents,
             Rows rows,
+            long horizonMs,
             Supplier<UnavailableNodes> unavailable) {
+        this.horizonMs = horizonMs;
         this.open = open;
         this.shardEvents = shardEvents;
         this.rows = rows;
@@ -89,6 +97,16 @@ public final class ChunkView implements PartitionView {
      */
     public HeldShardsResponse heldShards(NodeId node, @Nullable ChunkId from, int chunksMax) {
         return open.read(() -> new NodeShardScan(rows, node, chunksMax).from(from));
+    }
+
+    /** Returns a page of the packs to compact. */
+    public PacksResponse packs(FindPacks find) {
+        return open.read(() -> new PackScan(rows).packs(find, horizonMs, unavailable.get()));
+    }
+
+    /** Returns a page of the members of some packs. */
+    public PackMembersResponse members(FindPackMembers find) {
+        return open.readAtomically(() -> new PackScan(rows).members(find));
     }
 
     /** Returns the placed and unreleased chunks of a stream, in index order. */

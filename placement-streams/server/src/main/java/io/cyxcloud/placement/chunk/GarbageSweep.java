@@ -26,6 +26,10 @@ final class GarbageSweep {
     private static final int CHUNKS_PER_STEP_MAX = 500;
 
     private static final int STREAMS_PER_STEP_MAX = 200;
+
+    /** Releasing a pack drops up to thousands of member rows, so a step releases at most 20. */
+    private static final int PACK_RELEASE_COST = 25;
+
     private static final Logger LOG = LoggerFactory.getLogger(GarbageSweep.class);
 
     private GarbageSweep() {}
@@ -44,6 +48,9 @@ final class GarbageSweep {
             }
             GarbageDecider.StreamDecision decision = decider.decide(tables, stream, row, budget);
             budget -= decision.cost();
+            if (ChunkTables.isKeptPack(row) && !ChunkTables.isKeptPack(decision.row())) {
+                budget -= PACK_RELEASE_COST;
+            }
             tables.replace(stream, row, decision.row());
             for (ChunkDecision chunk : decision.chunks()) {
                 tables.store(chunk);

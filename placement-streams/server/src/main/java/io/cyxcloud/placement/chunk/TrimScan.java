@@ -2,6 +2,7 @@ package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.state.PackRow;
 import io.cyxcloud.events.state.StreamPhase;
 import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.StreamId;
@@ -24,17 +25,19 @@ import org.jspecify.annotations.Nullable;
  * found, and starts again after a restart. Confined to the task's thread.
  */
 final class TrimScan {
-    private static final AvroCodec<HistoryTrimmed> TRIM = AvroCodec.strict(HistoryTrimmed.class);
+    static final AvroCodec<HistoryTrimmed> TRIM = AvroCodec.strict(HistoryTrimmed.class);
 
     /** One row lookup each: a step takes about 10 ms. */
     private static final int STREAMS_PER_STEP_MAX = 500;
 
     private final Rows rows;
     private final ChunkTables tables;
+    private final PackTables packs;
     private final Map<Integer, HistoryTrimmed> trims = new HashMap<>();
     private @Nullable Bytes cursor;
 
-    TrimScan(Rows rows, ChunkTables tables) {
+    TrimScan(Rows rows, ChunkTables tables, PackTables packs) {
+        this.packs = packs;
         this.rows = rows;
         this.tables = tables;
         Bytes table = StoreKeys.table('T');
@@ -75,6 +78,20 @@ final class TrimScan {
         return cursor != null;
     }
 
+    /** Applies the latest trims to one stream. */
+    void applyTo(StreamId stream) {
+        StreamRow row = tables.stream(stream);
+        if (row != null && row.phase() == StreamPhase.KEPT) {
+            PackRow pack = row.pack();
+            tables.replace(
+                    stream,
+                    row,
+                    pack == null
+                            ? StreamFold.trimmed(row, trims)
+                            : packs.settle(stream, row, pack, trims));
+        }
+    }
+
     /** Scans the next part of the due index. */
     void step() {
         Bytes from = cursor;
@@ -87,11 +104,7 @@ final class TrimScan {
                 StoreKeys.after(StoreKeys.table('q')),
                 (key, _) -> keys.add(key) && keys.size() < STREAMS_PER_STEP_MAX);
         for (Bytes key : keys) {
-            StreamId stream = ChunkKeys.dueStream(key);
-            StreamRow row = tables.stream(stream);
-            if (row != null && row.phase() == StreamPhase.KEPT) {
-                tables.replace(stream, row, StreamFold.trimmed(row, trims));
-            }
+            applyTo(ChunkKeys.dueStream(key));
         }
         cursor = keys.size() < STREAMS_PER_STEP_MAX ? null : StoreKeys.next(keys.getLast());
         if (cursor == null) {

@@ -4,5 +4,12 @@ package io.cyxcloud.placement.object;
  * The log time and offset of a command in its partition.
  *
  * @param timeMs log time in Unix ms; never less than that of an earlier command
+ * @param logMs the time in the command's stream events, Unix ms; it differs from {@code timeMs}
+ *     only after a confirmed backward jump of the clock
  */
-public record CommandTimestamp(long timeMs, long offset) {}
+public record CommandTimestamp(long timeMs, long offset, long logMs) {
+    /** Creates the timestamp for a partition whose clock has never jumped back. */
+    public CommandTimestamp(long timeMs, long offset) {
+        this(timeMs, offset, timeMs);
+    }
+}

@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.object;
 
+import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.VersionId;
@@ -8,7 +9,9 @@ import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * log.
  */
 public final class HistoryTables {
-    /** A command supersedes at most two rows, so purging this many per command keeps up. */
+    /** A command adds at most four rows, so purging this many per command keeps up. */
     public static final int PURGED_PER_COMMAND_MAX = 32;
 
     /** The purge limit for an idle tick, which is the only command that an idle partition gets. */
@@ -46,16 +49,27 @@ public final class HistoryTables {
         }
     }
 
-    /** Archives the inline ciphertext of a version that this command removes. */
-    void archiveInlineBytes(
-            BucketId bucket,
-            String key,
-            VersionId version,
-            byte[] ciphertext,
-            CommandTimestamp until) {
-        Bytes at = ObjectKeys.historyInline(bucket, key, version);
-        rows.putBytes(at, ciphertext);
-        schedulePurge(at, until);
+    /** Stores a row of another table that is needed for the history window from this command on. */
+    void retain(Bytes key, byte[] row, CommandTimestamp until) {
+        rows.putBytes(key, row);
+        schedulePurge(key, until);
+    }
+
+    /** Gives the history rows of a version another body, unless they have their own streams. */
+    void replaceBody(BucketId bucket, String key, VersionId version, Streamed body) {
+        Bytes from = ObjectKeys.historyOfKey(bucket, key);
+        Map<Bytes, ObjectRow> changed = new TreeMap<>();
+        rows.scan(
+                from,
+                StoreKeys.after(from),
+                (at, bytes) -> {
+                    ObjectRow row = VersionTables.OBJECT.decode(bytes);
+                    if (row.id().equals(version) && !(row.version().body() instanceof Streamed)) {
+                        changed.put(at, row.withBody(body));
+                    }
+                    return true;
+                });
+        changed.forEach((at, row) -> rows.put(VersionTables.OBJECT, at, row));
     }
 
     /**
@@ -93,10 +107,6 @@ public final class HistoryTables {
         return last[0];
     }
 
-    byte @Nullable [] bytes(BucketId bucket, String key, VersionId version) {
-        return rows.findBytes(ObjectKeys.historyInline(bucket, key, version));
-    }
-
     /** Returns up to {@code rowsMax} history rows of a key, oldest first, without inline bytes. */
     List<ObjectRow> rows(BucketId bucket, String key, int rowsMax) {
         Bytes from = ObjectKeys.historyOfKey(bucket, key);
@@ -132,7 +142,7 @@ public final class HistoryTables {
                     return true;
                 });
         erasedKeys.forEach(rows::drop);
-        versions.forEach(version -> rows.drop(ObjectKeys.historyInline(bucket, key, version)));
+        versions.forEach(version -> rows.drop(ObjectKeys.removed(bucket, key, version)));
     }
 
     /** Returns the log time of the key's latest erasure in Unix ms, or 0 if there was none. */

@@ -5,11 +5,13 @@ import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.notification.ObjectNotification;
+import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.Rejection;
@@ -108,7 +110,8 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         PartitionClock clock = clocks.current().apply(sent, record.timestampMs());
         // Derived records must not carry a timestamp that log time has not accepted.
         InputRecord at = clock.isJumpUnconfirmed() ? record.withTimestamp(clock.timeMs()) : record;
-        ObjectCommand command = SenderTime.correct(sent, clock.expiryMs());
+        ObjectCommand command =
+                tables.versions().followRelocation(SenderTime.correct(sent, clock.expiryMs()));
         long leaseMs = clock.leaseMs(command);
         ObjectState before = tables.load(command);
         Decision<ObjectEvent, ObjectReply> decision =
@@ -143,7 +146,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
                 command,
                 decided.before(),
                 after,
-                new CommandTimestamp(historyMs, decided.at().offset()));
+                new CommandTimestamp(historyMs, decided.at().offset(), decided.clock().timeMs()));
         references.add(decided.streamEvents());
         // Write the time before the rows that depend on it. Readers use the opposite order.
         clocks.store(decided.clock());
@@ -160,7 +163,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     /** Trims and watermarks come last, so that chunk partitions first see the events they cover. */
     private List<Output> outputs(Decided decided) {
         List<Output> outputs = new ArrayList<>(streamEvents(decided.streamEvents(), decided.at()));
-        outputs.addAll(EVENTS.events(decided.events(), decided.at()));
+        outputs.addAll(EVENTS.events(withoutInlineBytes(decided.events()), decided.at()));
         if (decided.command() instanceof ForKey command) {
             outputs.addAll(notifications(command, decided));
         }
@@ -172,6 +175,26 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         }
         outputs.addAll(watermarks(decided.clock().timeMs(), decided.at()));
         return outputs;
+    }
+
+    /** The log has inline bytes once, in the command that the event names. */
+    private static List<ObjectEvent> withoutInlineBytes(List<ObjectEvent> events) {
+        List<ObjectEvent> stripped = new ArrayList<>(events.size());
+        for (ObjectEvent event : events) {
+            stripped.add(
+                    event instanceof ObjectCommitted e
+                                    && e.version().body() instanceof Inline inline
+                            ? new ObjectCommitted(
+                                    e.commandId(),
+                                    e.bucket(),
+                                    e.key(),
+                                    e.version().withBody(inline.withoutCiphertext()),
+                                    e.fromUpload(),
+                                    e.sequence(),
+                                    e.nullVersion())
+                            : event);
+        }
+        return stripped;
     }
 
     private static List<Output> streamEvents(List<StreamEvent> events, InputRecord at) {

@@ -1,8 +1,12 @@
 package io.cyxcloud.placement.object;
 
+import io.cyxcloud.events.object.ObjectBody.Packed;
+import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.object.core.KeyHistory.FormerPack;
 import io.cyxcloud.placement.store.KeyBuilder;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -21,9 +25,12 @@ import org.apache.kafka.common.utils.Bytes;
  * 'S'  bucket(16)                                 stored size of the bucket
  * 'X'  bucket(16) escaped-key                     time of the key's latest erasure
  * 'Y'                                             history trim cutoff, Unix ms
- * 'i'  bucket(16) escaped-key ~sequence(8)        inline ciphertext of a small object's version
- * 'j'  bucket(16) escaped-key version(16)         inline ciphertext of a removed version
+ * 'i'  modified(8) bucket(16) escaped-key         inline ciphertext of an existing version, oldest
+ *      sequence(8)                                first
+ * 'j'  bucket(16) escaped-key version(16)         removed version with an inline or packed body
  * 'k'  bucket(16) escaped-key until(8) offset(8)  history row, superseded by that command
+ * 'l'  bucket(16) escaped-key pack(16) entry(2)   pack entry that a version was relocated from;
+ *      version(16)                                the value is its sequence
  * 'n'  bucket(16) escaped-key                     sequence of the null version, if it is in 'v'
  * 'o'  bucket(16) key                             current version, if it is an object; UTF-8, so
  *                                                 scans are in S3 order
@@ -33,7 +40,7 @@ import org.apache.kafka.common.utils.Bytes;
  * 'u'  bucket(16) escaped-key upload(16)          upload
  * 'v'  bucket(16) escaped-key ~sequence(8)        noncurrent versions and delete markers, newest
  *                                                 first
- * 'x'  until(8) row-key                           purge index for 'k' and 'j'; no value
+ * 'x'  until(8) row-key                           purge index for 'j', 'k' and 'l'; no value
  * 'y'                                             history purge cutoff, Unix ms
  * </pre>
  *
@@ -97,12 +104,34 @@ final class ObjectKeys {
                 .key();
     }
 
-    static Bytes inline(BucketId bucket, String key, long sequence) {
+    /** Returns the key of inline bytes. Empty objects sort last, where the packer never scans. */
+    static Bytes inline(BucketId bucket, String key, ObjectRow row) {
         return new KeyBuilder('i')
+                .number(
+                        row.version().sizeBytes() == 0
+                                ? Long.MAX_VALUE
+                                : Math.max(0, row.modifiedMs()))
                 .uuid(bucket.value())
                 .escaped(key)
-                .number(~sequence, SEQUENCE_BYTES)
+                .number(row.sequence())
                 .key();
+    }
+
+    /** Returns the exclusive upper bound of the inline bytes of versions modified before a time. */
+    static Bytes inlineBefore(long modifiedMs) {
+        return new KeyBuilder('i').number(Math.max(0, modifiedMs)).key();
+    }
+
+    /** The version that some inline bytes belong to. */
+    record InlineOwner(BucketId bucket, String key, long sequence) {}
+
+    static InlineOwner inlineOwner(Bytes row) {
+        byte[] bytes = row.get();
+        Bytes withoutTime = Bytes.wrap(Arrays.copyOfRange(bytes, Long.BYTES, bytes.length));
+        return new InlineOwner(
+                bucketOf(withoutTime),
+                versionKey(withoutTime),
+                ByteBuffer.wrap(bytes).getLong(bytes.length - SEQUENCE_BYTES));
     }
 
     static Bytes trimmedBefore() {
@@ -151,8 +180,44 @@ final class ObjectKeys {
         return ByteBuffer.wrap(bytes).getLong(bytes.length - 2 * Long.BYTES);
     }
 
-    static Bytes historyInline(BucketId bucket, String key, VersionId version) {
+    static Bytes removed(BucketId bucket, String key, VersionId version) {
         return new KeyBuilder('j').uuid(bucket.value()).escaped(key).uuid(version.value()).key();
+    }
+
+    /** Returns the key prefix of the removed versions of an object key. */
+    static Bytes removedOfKey(BucketId bucket, String key) {
+        return new KeyBuilder('j').uuid(bucket.value()).escaped(key).key();
+    }
+
+    static Bytes formerEntry(BucketId bucket, String key, Packed entry, VersionId version) {
+        return formerEntryPrefix(bucket, key, entry).uuid(version.value()).key();
+    }
+
+    /** Returns the key prefix of the versions that were relocated from one entry. */
+    static Bytes formerEntries(BucketId bucket, String key, Packed entry) {
+        return formerEntryPrefix(bucket, key, entry).key();
+    }
+
+    /** Returns the key prefix of all former entries of an object key. */
+    static Bytes formerEntries(BucketId bucket, String key) {
+        return new KeyBuilder('l').uuid(bucket.value()).escaped(key).key();
+    }
+
+    private static KeyBuilder formerEntryPrefix(BucketId bucket, String key, Packed entry) {
+        return new KeyBuilder('l')
+                .uuid(bucket.value())
+                .escaped(key)
+                .uuid(entry.pack().value())
+                .number(entry.index(), Short.BYTES);
+    }
+
+    /** Extracts the version and the pack from the key of a former entry. */
+    static FormerPack formerPack(Bytes row) {
+        int length = 2 * UUID_BYTES + Short.BYTES;
+        ByteBuffer key = ByteBuffer.wrap(row.get(), row.get().length - length, length);
+        StreamId pack = new StreamId(new UUID(key.getLong(), key.getLong()));
+        key.position(key.position() + Short.BYTES);
+        return new FormerPack(new VersionId(new UUID(key.getLong(), key.getLong())), pack);
     }
 
     static Bytes erased(BucketId bucket, String key) {

@@ -7,9 +7,12 @@ import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.query.ListedUpload;
 import io.cyxcloud.events.query.ListedVersion;
+import io.cyxcloud.events.query.MetadataQuery.FindInlineVersions;
+import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.ObjectCount;
 import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.PackMember;
 import io.cyxcloud.events.query.PartPage;
 import io.cyxcloud.events.query.StoredSize;
 import io.cyxcloud.events.query.UploadsQuery;
@@ -159,6 +162,16 @@ public final class ObjectView implements PartitionView {
 
     public BucketRules rules(BucketId bucket) {
         return open.read(() -> tables.rules(bucket));
+    }
+
+    /** Returns a page of the existing inline versions with their bytes, oldest first. */
+    public StoredVersionsResponse inlineVersions(FindInlineVersions find) {
+        return new RelocationScan(open, rows, tables.versions()).inline(find);
+    }
+
+    /** Returns the versions of those members whose bytes are still in their pack. */
+    public StoredVersionsResponse packedVersions(List<PackMember> members) {
+        return new RelocationScan(open, rows, tables.versions()).packed(members);
     }
 
     /** Starts a scan for items that lifecycle rules may expire. */

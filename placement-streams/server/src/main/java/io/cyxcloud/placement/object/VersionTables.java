@@ -3,17 +3,20 @@ package io.cyxcloud.placement.object;
 import io.cyxcloud.events.bucket.LifecycleRule;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.object.ObjectBody;
-import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.query.StoredVersion;
 import io.cyxcloud.events.state.MarkerRow;
 import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.state.RemovedRow;
 import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.VersionId;
@@ -33,14 +36,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the object versions of one partition in {@link Rows}. Inline bytes are stored separately
- * under the version's sequence, so a row can move between tables without them.
+ * in {@link BodyTables}, so a row can move between tables without them.
  */
 public final class VersionTables {
     static final AvroCodec<ObjectRow> OBJECT = AvroCodec.strict(ObjectRow.class);
@@ -50,10 +52,12 @@ public final class VersionTables {
 
     private final Rows rows;
     private final HistoryTables history;
+    private final BodyTables bodies;
 
     VersionTables(Rows rows) {
         this.rows = rows;
         this.history = new HistoryTables(rows);
+        this.bodies = new BodyTables(rows, history);
     }
 
     public HistoryTables history() {
@@ -102,7 +106,18 @@ public final class VersionTables {
         String key = command.key();
         if (command instanceof EraseObject) {
             int rowsMax = ErasureDecider.ROWS_MAX + 1;
-            return new KeyHistory(history.rows(bucket, key, rowsMax), Set.of(), 0);
+            return new KeyHistory(
+                    history.rows(bucket, key, rowsMax),
+                    Set.of(),
+                    0,
+                    bodies.removed(bucket, key, rowsMax),
+                    bodies.formerPacks(bucket, key, rowsMax));
+        }
+        if (command instanceof RelocateData relocate) {
+            RemovedRow removed = bodies.removed(bucket, key, relocate.version().id());
+            return removed == null
+                    ? KeyHistory.UNKNOWN
+                    : new KeyHistory(List.of(), Set.of(), 0, List.of(removed), List.of());
         }
         return command instanceof CommitObject commit && commit.restoredFromMs() > 0
                 ? new KeyHistory(List.of(), Set.of(), history.erasedMs(bucket, key))
@@ -167,40 +182,77 @@ public final class VersionTables {
         }
         // A row and its inline bytes are written, and read, in two steps.
         return switch (found) {
-            case ObjectRow row -> withBytes(bucket, key, row);
+            case ObjectRow row -> bodies.withBytes(bucket, key, row);
             case MarkerRow marker -> marker;
         };
     }
 
-    /** Returns the row with its inline bytes loaded, if it has an inline body. */
-    ObjectRow withBytes(BucketId bucket, String key, ObjectRow row) {
-        return switch (row.version().body()) {
-            case Streamed _, Packed _ -> row;
-            case Inline inline when inline.ciphertext().size() > 0 -> row;
-            case Inline inline -> {
-                byte[] ciphertext = rows.findBytes(ObjectKeys.inline(bucket, key, row.sequence()));
-                if (ciphertext == null) {
-                    throw new IllegalStateException("the inline bytes of " + key + " are missing");
-                }
-                yield row.withVersion(row.version().withBody(with(inline, ciphertext)));
+    /** Returns the existing object with a sequence, including inline bytes, or null. */
+    @Nullable ObjectRow findBySequence(BucketId bucket, String key, long sequence) {
+        ObjectRow current = current(bucket, key);
+        VersionRow found =
+                current != null && current.sequence() == sequence
+                        ? current
+                        : noncurrent(bucket, key, sequence);
+        return found instanceof ObjectRow row ? bodies.withBytes(bucket, key, row) : null;
+    }
+
+    /**
+     * Returns a version, existing or removed, with its current body including inline bytes. A
+     * removed version is found only if its body is inline or packed.
+     */
+    @Nullable StoredVersion findStored(BucketId bucket, String key, ExactVersion version) {
+        if (find(bucket, key, version) instanceof ObjectRow row) {
+            return new StoredVersion(bucket, key, row, 0);
+        }
+        RemovedRow removed = bodies.removed(bucket, key, version.id());
+        return removed == null
+                ? null
+                : new StoredVersion(bucket, key, removed.row(), removed.removedMs());
+    }
+
+    /**
+     * Returns the command, with the current location of the data if it restores a pack entry that
+     * was relocated after the sender read it. The old pack may be deleted before the restore's
+     * lease ends.
+     */
+    ObjectCommand followRelocation(ObjectCommand command) {
+        if (!(command instanceof CommitObject commit
+                && commit.restoredFromMs() > 0
+                && commit.version().body() instanceof Packed entry)) {
+            return command;
+        }
+        for (ExactVersion version : bodies.movedFrom(commit.bucket(), commit.key(), entry)) {
+            StoredVersion moved = findStored(commit.bucket(), commit.key(), version);
+            if (moved != null) {
+                ObjectBody body = moved.row().version().body().withLease(entry.leaseEndMs());
+                return new CommitObject(
+                        commit.commandId(),
+                        commit.bucket(),
+                        commit.key(),
+                        commit.version().withBody(body),
+                        commit.condition(),
+                        commit.method(),
+                        commit.restoredFromMs());
             }
-        };
+        }
+        return command;
     }
 
     /** Returns the object that was current at a log time in Unix ms, including inline bytes. */
     @Nullable ObjectRow findAsOf(BucketId bucket, String key, long timeMs) {
         ObjectRow current = current(bucket, key);
         if (current != null && current.sinceMs() <= timeMs) {
-            return withBytes(bucket, key, current);
+            return bodies.withBytes(bucket, key, current);
         }
         ObjectRow past = history.find(bucket, key, timeMs);
-        if (past == null || !(past.version().body() instanceof Inline inline)) {
+        if (past == null || past.version().body() instanceof Streamed) {
             return past;
         }
-        byte[] ciphertext = history.bytes(bucket, key, past.id());
-        return ciphertext == null // The version still exists as a noncurrent version.
-                ? withBytes(bucket, key, past)
-                : past.withVersion(past.version().withBody(with(inline, ciphertext)));
+        StoredVersion stored =
+                findStored(bucket, key, new ExactVersion(past.sequence(), past.id()));
+        // It is missing only if it was just purged, which the caller detects by the cutoff.
+        return stored == null ? null : past.withBody(stored.row().version().body());
     }
 
     /** See {@link ObjectView#latestTags}. Sets equal to that of {@code past} are omitted. */
@@ -238,23 +290,24 @@ public final class VersionTables {
         }
         if (!Objects.equals(before.row(), after.row())) {
             Bytes current = ObjectKeys.object(bucket, key);
-            if (before.row() != null && !erased.contains(before.row().id())) {
+            // A relocated row keeps its time, so as-of reads and listings see no change.
+            boolean isRelocation = command instanceof RelocateData;
+            if (before.row() != null && !isRelocation && !erased.contains(before.row().id())) {
                 history.archive(bucket, key, before.row(), at);
             }
             if (after.row() == null) {
                 rows.drop(current);
             } else {
-                rows.put(OBJECT, current, withoutBytes(after.row()).withSince(at.timeMs()));
+                ObjectRow row = BodyTables.withoutBytes(after.row());
+                rows.put(OBJECT, current, isRelocation ? row : row.withSince(at.timeMs()));
             }
         }
-        if (before.versions().equals(after.versions())) {
-            return;
-        }
+
         if (!before.noncurrent().equals(after.noncurrent())) {
             storeNoncurrent(bucket, key, before.noncurrent(), after.noncurrent());
             storeNullVersion(bucket, key, before.noncurrent(), after.noncurrent());
         }
-        storeBytes(bucket, key, before, after, at);
+        bodies.store(command, before, after, at);
     }
 
     private void storeNoncurrent(
@@ -291,36 +344,6 @@ public final class VersionTables {
         }
     }
 
-    private void storeBytes(
-            BucketId bucket,
-            String key,
-            ObjectState before,
-            ObjectState after,
-            CommandTimestamp at) {
-        Map<Long, ObjectRow> previous = inlines(before);
-        Map<Long, ObjectRow> updated = inlines(after);
-        previous.forEach((sequence, row) -> {
-            ObjectRow successor = updated.get(sequence);
-            if (successor == null || !successor.id().equals(row.id())) {
-                Bytes inlineKey = ObjectKeys.inline(bucket, key, sequence);
-                byte[] ciphertext = rows.findBytes(inlineKey);
-                if (ciphertext != null && !after.history().erased().contains(row.id())) {
-                    history.archiveInlineBytes(bucket, key, row.id(), ciphertext, at);
-                }
-                if (successor == null) {
-                    rows.drop(inlineKey);
-                }
-            }
-        });
-        updated.forEach((sequence, row) -> {
-            if (row.version().body() instanceof Inline inline && inline.ciphertext().size() > 0) {
-                // Empty bytes mean that the row was loaded from the store.
-                rows.putBytes(
-                        ObjectKeys.inline(bucket, key, sequence), inline.ciphertext().toArray());
-            }
-        });
-    }
-
     /** Returns the newest {@code count} noncurrent versions and delete markers. */
     List<VersionRow> newest(BucketId bucket, String key, int count) {
         Bytes prefix = ObjectKeys.versionsOfKey(bucket, key);
@@ -342,36 +365,10 @@ public final class VersionTables {
                 .findFirst();
     }
 
-    private static Map<Long, ObjectRow> inlines(ObjectState state) {
-        Map<Long, ObjectRow> inlines = new TreeMap<>();
-        for (VersionRow version : state.versions()) {
-            if (version instanceof ObjectRow row && row.version().body() instanceof Inline) {
-                inlines.put(row.sequence(), row);
-            }
-        }
-        return inlines;
-    }
-
     private static VersionRow withoutBytes(VersionRow version) {
         return switch (version) {
-            case ObjectRow row -> withoutBytes(row);
+            case ObjectRow row -> BodyTables.withoutBytes(row);
             case MarkerRow marker -> marker;
         };
-    }
-
-    private static ObjectRow withoutBytes(ObjectRow row) {
-        ObjectBody body = row.version().body();
-        return switch (body) {
-            case Streamed _, Packed _ -> row;
-            case Inline inline ->
-                    row.withVersion(row.version().withBody(with(inline, new byte[0])));
-        };
-    }
-
-    private static Inline with(Inline inline, byte[] ciphertext) {
-        return new Inline(
-                inline.key(),
-                io.cyxcloud.events.value.Bytes.copyOf(ciphertext),
-                inline.lengthBytes());
     }
 }

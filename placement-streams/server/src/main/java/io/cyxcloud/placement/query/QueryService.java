@@ -15,11 +15,15 @@ import io.cyxcloud.events.query.MetadataQuery.FindEntities;
 import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
 import io.cyxcloud.events.query.MetadataQuery.FindHistory;
 import io.cyxcloud.events.query.MetadataQuery.FindIdentityOutcome;
+import io.cyxcloud.events.query.MetadataQuery.FindInlineVersions;
 import io.cyxcloud.events.query.MetadataQuery.FindObject;
 import io.cyxcloud.events.query.MetadataQuery.FindObjectAsOf;
 import io.cyxcloud.events.query.MetadataQuery.FindObjectCounts;
 import io.cyxcloud.events.query.MetadataQuery.FindObjectOutcome;
 import io.cyxcloud.events.query.MetadataQuery.FindOwners;
+import io.cyxcloud.events.query.MetadataQuery.FindPackMembers;
+import io.cyxcloud.events.query.MetadataQuery.FindPackedVersions;
+import io.cyxcloud.events.query.MetadataQuery.FindPacks;
 import io.cyxcloud.events.query.MetadataQuery.FindParts;
 import io.cyxcloud.events.query.MetadataQuery.FindSetting;
 import io.cyxcloud.events.query.MetadataQuery.FindStoredSize;
@@ -38,7 +42,6 @@ import io.cyxcloud.events.query.MetadataResponse.ChunksResponse;
 import io.cyxcloud.events.query.MetadataResponse.DigestResponse;
 import io.cyxcloud.events.query.MetadataResponse.EntitiesResponse;
 import io.cyxcloud.events.query.MetadataResponse.IdentityOutcomeResponse;
-import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
 import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
 import io.cyxcloud.events.query.MetadataResponse.ObjectCountsResponse;
 import io.cyxcloud.events.query.MetadataResponse.ObjectOutcomeResponse;
@@ -215,7 +218,7 @@ public final class QueryService implements MetadataRoute {
                         executeObjectQuery(ofObjects, wait);
                 case FindChunks find -> chunks(find, wait);
                 case FindHeldShards find -> heldShards(find, wait);
-                case RelocationQuery _ -> new InvalidQueryResponse("not supported");
+                case RelocationQuery ofPacker -> executeRelocationQuery(ofPacker, wait);
                 case FindDigest find -> digest(find, wait.deadlineNs());
                 case FindChunkCounts find -> counts(find, wait.deadlineNs());
                 case FindObjectCounts find -> counts(find, wait.deadlineNs());
@@ -336,6 +339,20 @@ public final class QueryService implements MetadataRoute {
             case FindParts find -> ObjectResponses.parts(view, find);
             case ListUploads list -> ObjectResponses.uploads(view, list);
             case FindObjectOutcome _ -> throw new IllegalStateException("handled above");
+        };
+    }
+
+    private MetadataResponse executeRelocationQuery(RelocationQuery query, WaitPolicy wait)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return switch (query) {
+            case FindInlineVersions find -> served.object(find.partition()).inlineVersions(find);
+            case FindPacks find -> served.chunk(find.partition()).packs(find);
+            case FindPackMembers find -> served.chunk(find.partition()).members(find);
+            case FindPackedVersions find -> {
+                ObjectView view = served.object(find.partition());
+                barrier.awaitCaughtUp(view.open(), Topics.OBJECT_COMMANDS, wait);
+                yield view.packedVersions(find.members());
+            }
         };
     }
 

@@ -2,6 +2,7 @@ package io.cyxcloud.placement.store;
 
 import java.util.Arrays;
 import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the keys of the rows that are not specific to one aggregate's tables, and key ranges. The
@@ -81,6 +82,17 @@ public final class StoreKeys {
         }
         end[last]++;
         return Bytes.wrap(Arrays.copyOf(end, last + 1));
+    }
+
+    /** Returns where a scan that starts at {@code from} continues after a client's cursor. */
+    public static Bytes resume(Bytes from, io.cyxcloud.events.value.Bytes cursor) {
+        Bytes next = next(Bytes.wrap(cursor.toArray()));
+        return next.compareTo(from) > 0 ? next : from;
+    }
+
+    /** Returns the cursor for the rows after a key, or an empty one for null. */
+    public static io.cyxcloud.events.value.Bytes cursor(@Nullable Bytes last) {
+        return io.cyxcloud.events.value.Bytes.copyOf(last == null ? new byte[0] : last.get());
     }
 
     /** Returns the immediate successor of a key. */

@@ -113,7 +113,12 @@ public final class PlacementTopology {
                             context,
                             limits,
                             ChunkAggregate.SCANNED_CHUNKS_PER_STEP_MAX,
-                            unavailable -> served.openChunks(partition, rows, unavailable));
+                            unavailable ->
+                                    served.openChunks(
+                                            partition,
+                                            rows,
+                                            limits.garbage().horizonMs(),
+                                            unavailable));
             case MEMBERSHIP -> new MembershipAggregate(context, limits);
             case IDENTITY -> new IdentityAggregate(rows, served.openIdentity(partition, rows));
         };

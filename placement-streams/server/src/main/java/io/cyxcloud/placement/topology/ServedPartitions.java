@@ -151,12 +151,14 @@ public final class ServedPartitions {
      *
      * @param unavailable supplies the down and draining nodes; called from any thread
      */
-    public ChunkView openChunks(int partition, Rows rows, Supplier<UnavailableNodes> unavailable) {
+    public ChunkView openChunks(
+            int partition, Rows rows, long horizonMs, Supplier<UnavailableNodes> unavailable) {
         ChunkView view =
                 new ChunkView(
                         new OpenPartition<>(partition, rows.position(0), null),
                         new OpenPartition<>(partition, rows.position(1), null),
                         rows,
+                        horizonMs,
                         unavailable);
         return register(chunks, view);
     }

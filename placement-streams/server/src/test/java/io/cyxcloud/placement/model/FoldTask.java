@@ -130,14 +130,18 @@ public final class FoldTask {
 
     /** Returns the records forwarded to a topic, and discards all forwarded records. */
     <T> List<T> take(Topic<T> topic) {
-        AvroCodec<T> codec = AvroCodec.forEvents(topic.valueType());
-        List<T> out =
-                context.forwarded().stream()
-                        .filter(f -> f.childName().orElseThrow().equals(kind.sink(topic)))
-                        .map(f -> codec.decode(f.record().value()))
-                        .toList();
+        List<T> out = peek(topic);
         context.resetForwards();
         return out;
+    }
+
+    /** Returns the records forwarded to a topic. */
+    <T> List<T> peek(Topic<T> topic) {
+        AvroCodec<T> codec = AvroCodec.forEvents(topic.valueType());
+        return context.forwarded().stream()
+                .filter(f -> f.childName().orElseThrow().equals(kind.sink(topic)))
+                .map(f -> codec.decode(f.record().value()))
+                .toList();
     }
 
     /** Returns every row of the store in a comparable form. */

@@ -2,7 +2,6 @@ package io.cyxcloud.placement.model;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.cyxcloud.events.chunk.ChunkEvent;
@@ -264,7 +263,12 @@ class NodeFailureModelTest {
                                 context,
                                 limits,
                                 CHUNKS_PER_STEP_MAX,
-                                unavailable -> here.openChunks(0, context.rows(), unavailable));
+                                unavailable ->
+                                        here.openChunks(
+                                                0,
+                                                context.rows(),
+                                                limits.garbage().horizonMs(),
+                                                unavailable));
         return new FoldTask(
                 directory,
                 () ->

@@ -35,6 +35,11 @@ public record Finding(
         return new Finding(FindingKind.NODE_UNRESPONSIVE, null, null, -1, node, detail);
     }
 
+    /** Returns the same finding for another reference to the chunk. */
+    public Finding withUse(StreamUse other) {
+        return new Finding(kind, other, chunk, index, node, detail);
+    }
+
     /** Returns the identity of this finding, regardless of how it was discovered. */
     public Subject subject() {
         return new Subject(kind, chunk, index, node);

@@ -1,6 +1,7 @@
 package io.cyxcloud.tools.audit.core;
 
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
@@ -13,15 +14,23 @@ public sealed interface StreamUse {
 
     String key();
 
-    StreamManifest stream();
+    StreamId stream();
 
-    /** A version of an object. */
+    int chunkCount();
+
+    /**
+     * A version of an object.
+     *
+     * @param packed whether the stream is a pack, which other versions reference too
+     */
     record OfVersion(
             String bucketName,
             BucketId bucket,
             String key,
             VersionName version,
-            StreamManifest stream)
+            StreamId stream,
+            int chunkCount,
+            boolean packed)
             implements StreamUse {}
 
     /** A part of an in-progress multipart upload. */
@@ -31,6 +40,16 @@ public sealed interface StreamUse {
             String key,
             UploadId upload,
             int part,
-            StreamManifest stream)
-            implements StreamUse {}
+            StreamManifest manifest)
+            implements StreamUse {
+        @Override
+        public StreamId stream() {
+            return manifest.stream();
+        }
+
+        @Override
+        public int chunkCount() {
+            return manifest.chunkCount();
+        }
+    }
 }

@@ -1,9 +1,7 @@
 package io.cyxcloud.placement.restore.core;
 
 import io.cyxcloud.events.object.Acl;
-import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectVersion;
-import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.VersionId;
 import java.util.Objects;
 
@@ -47,33 +45,12 @@ public final class RestoredVersions {
                 past.headers(),
                 past.userMetadata(),
                 past.checksums(),
-                withLease(past.body(), untilMs),
+                past.body().withLease(untilMs),
                 past.tags(),
                 null,
                 false,
                 past.acl() == null ? null : Acl.ofOwner(past.acl().owner()),
                 past.encryption(),
                 past.partChecksums());
-    }
-
-    private static ObjectBody withLease(ObjectBody body, long untilMs) {
-        return switch (body) {
-            case ObjectBody.Inline inline -> inline;
-            case ObjectBody.Packed packed -> packed.withLease(untilMs);
-            case ObjectBody.Streamed(var streams) ->
-                    new ObjectBody.Streamed(
-                            streams.stream().map(stream -> withLease(stream, untilMs)).toList());
-        };
-    }
-
-    private static StreamManifest withLease(StreamManifest stream, long untilMs) {
-        return new StreamManifest(
-                stream.stream(),
-                stream.chunkSizeBytes(),
-                stream.chunkCount(),
-                stream.lengthBytes(),
-                stream.key(),
-                stream.chunkSizeBytesMax(),
-                untilMs);
     }
 }

@@ -5,7 +5,6 @@ import io.cyxcloud.events.chunk.ChunkEvent.ChunkReleased;
 import io.cyxcloud.events.chunk.ChunkEvent.QuorumMissing;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.ChunkShape;
-import io.cyxcloud.events.state.StreamPhase;
 import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.StreamId;
@@ -61,10 +60,9 @@ public record GarbageDecider(
         return switch (StreamFold.due(row, logMs, limits)) {
             case NOTHING -> new StreamDecision(StreamFold.afterCheck(row, logMs, limits));
             case CHECK -> check(state, stream, row);
-            // A stream that no object partition ever referenced is deleted only because its lease
-            // ended.
+
             case DELETE ->
-                    !leasesAreFinal && row.phase() == StreamPhase.KEPT && row.sources().isEmpty()
+                    !leasesAreFinal && StreamFold.awaitsCommit(row)
                             ? postpone(row)
                             : release(state, stream, row, releasesMax);
             case REMOVE_ROW ->

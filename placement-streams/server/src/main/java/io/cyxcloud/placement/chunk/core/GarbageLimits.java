@@ -31,6 +31,8 @@ public record GarbageLimits(
     /** Deletes are resent daily to a node that never returns, and immediately to one that does. */
     private static final long RESEND_MS_MAX = 24 * HOUR;
 
+    private static final long RELOCATION_GRACE_MS_MAX = 15 * MINUTE;
+
     /** One week of history, as designed, and one day of margin over the longest lease. */
     public static final GarbageLimits DEFAULT =
             of(7 * 24 * HOUR, StreamManifest.LEASE_MS_MAX + 24 * HOUR);
@@ -58,6 +60,14 @@ public record GarbageLimits(
                 Math.clamp(horizonMs / 100, SECOND / 2, 5 * MINUTE),
                 Math.clamp(horizonMs / 10, 5 * SECOND, HOUR),
                 Math.clamp(horizonMs, MINUTE, 24 * HOUR));
+    }
+
+    /**
+     * Returns the shortest time for which a pack outlives a relocation, in ms. It lets reads
+     * finish, watermarks verify the release, and continuous log exports include the command.
+     */
+    long relocationGraceMs() {
+        return Math.min(horizonMs, RELOCATION_GRACE_MS_MAX);
     }
 
     /**

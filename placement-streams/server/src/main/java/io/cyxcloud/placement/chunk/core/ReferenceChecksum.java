@@ -2,6 +2,8 @@ package io.cyxcloud.placement.chunk.core;
 
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
+import io.cyxcloud.events.chunk.StreamEvent.PackReferenced;
+import io.cyxcloud.events.chunk.StreamEvent.PackReleased;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
 import java.util.UUID;
@@ -38,6 +40,11 @@ public record ReferenceChecksum(long offset, long atMs, long firstHash, long sum
         long hash = mix(mix(mix(event.offset()) ^ event.atMs()), event.stream().value());
         return switch (event) {
             case StreamReferenced referenced -> mix(hash + 1, referenced.owner().value());
+            case PackReferenced referenced -> mix(hash + 4, referenced.version().id().value());
+            case PackReleased released ->
+                    mix(
+                            mix(hash + released.cause().name().hashCode()) ^ released.removedMs(),
+                            released.version().value());
             case StreamReleased released ->
                     mix(hash + (released.erased() ? 3 : 2), released.owner().value());
         };

@@ -3,6 +3,8 @@ package io.cyxcloud.placement.chunk.core;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
+import io.cyxcloud.events.chunk.StreamEvent.PackReferenced;
+import io.cyxcloud.events.chunk.StreamEvent.PackReleased;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
 import io.cyxcloud.events.state.SourcePosition;
@@ -46,55 +48,65 @@ public final class StreamFold {
 
     private StreamFold() {}
 
-    public static StreamRow apply(
-            StreamRow row, StreamEvent.ForStream event, GarbageLimits limits) {
-        List<SourcePosition> sources = new ArrayList<>();
+    /** Returns whether the event is a repetition from before the row's last command. */
+    public static boolean isOutdated(StreamRow row, StreamEvent.ForStream event) {
         for (SourcePosition source : row.sources()) {
-            if (source.partition() != event.partition()) {
-                sources.add(source);
-            } else if (event.offset() < source.offset()) {
-                return row; // already applied
+            if (source.partition() == event.partition()) {
+                return event.offset() < source.offset();
             }
         }
+        return false;
+    }
+
+    /** Applies a reference or a release. {@link PackFold} adds the totals of a pack. */
+    public static StreamRow apply(
+            StreamRow row, StreamEvent.ForStream event, GarbageLimits limits) {
+        if (isOutdated(row, event)) {
+            return row;
+        }
+        List<SourcePosition> sources = new ArrayList<>(row.sources());
+        sources.removeIf(source -> source.partition() == event.partition());
         sources.add(new SourcePosition(event.partition(), event.offset()));
         sources.sort(Comparator.comparingInt(SourcePosition::partition));
-        return withNextDueTime(
-                switch (event) {
-                    case StreamReferenced referenced ->
-                            new StreamRow(
-                                    with(row.owners(), referenced.owner()),
-                                    sources,
-                                    Math.max(row.chunkCount(), referenced.chunkCount()),
-                                    row.leaseEndMs(),
-                                    row.placed(),
-                                    row.checkMs() > 0 || row.owners().contains(referenced.owner())
-                                            ? row.checkMs()
-                                            : referenced.atMs() + limits.checkAfterMs(),
-                                    row.releasedMs(),
-                                    row.phase(),
-                                    row.nextChunk(),
-                                    row.dueMs(),
-                                    row.nodes(),
-                                    row.deleteRoundCount());
-                    case StreamReleased released -> {
-                        StreamRow after =
-                                new StreamRow(
-                                        without(row.owners(), released.owner()),
-                                        sources,
-                                        row.chunkCount(),
-                                        row.leaseEndMs(),
-                                        row.placed(),
-                                        row.checkMs(),
-                                        Math.max(row.releasedMs(), released.atMs()),
-                                        row.phase(),
-                                        row.nextChunk(),
-                                        row.dueMs(),
-                                        row.nodes(),
-                                        row.deleteRoundCount());
-                        yield released.erased() ? erased(after) : after;
-                    }
-                },
-                limits);
+        List<OwnerId> owners = row.owners();
+        int chunkCount = row.chunkCount();
+        long releasedMs = row.releasedMs();
+        boolean needsCheck = false;
+        switch (event) {
+            case StreamReferenced referenced -> {
+                needsCheck = !owners.contains(referenced.owner());
+                owners = with(owners, referenced.owner());
+                chunkCount = Math.max(chunkCount, referenced.chunkCount());
+            }
+            case StreamReleased released -> {
+                owners = without(owners, released.owner());
+                releasedMs = Math.max(releasedMs, released.atMs());
+            }
+            case PackReferenced _ -> {
+                needsCheck = true;
+                chunkCount = 1;
+            }
+            case PackReleased _ -> {}
+        }
+        StreamRow after =
+                new StreamRow(
+                        owners,
+                        sources,
+                        chunkCount,
+                        row.leaseEndMs(),
+                        row.placed(),
+                        needsCheck && row.checkMs() == 0
+                                ? event.atMs() + limits.checkAfterMs()
+                                : row.checkMs(),
+                        releasedMs,
+                        row.phase(),
+                        row.nextChunk(),
+                        row.dueMs(),
+                        row.nodes(),
+                        row.deleteRoundCount(),
+                        row.pack());
+        boolean isErased = event instanceof StreamReleased released && released.erased();
+        return withNextDueTime(isErased ? erased(after) : after, limits);
     }
 
     /**
@@ -102,7 +114,7 @@ public final class StreamFold {
      * owner.
      */
     private static StreamRow erased(StreamRow row) {
-        return row.phase() == StreamPhase.KEPT && row.owners().isEmpty()
+        return row.phase() == StreamPhase.KEPT && !row.isOwned()
                 ? withDeletionState(row, StreamPhase.RELEASED, 0, 0, row.nodes(), 0)
                 : row;
     }
@@ -117,7 +129,8 @@ public final class StreamFold {
 
     /**
      * Ends the history window of a stream early if every object partition that referred to it has
-     * trimmed its history past the stream's release. A stream with an owner is never affected.
+     * trimmed its history past the stream's release. A stream with an owner is never affected. For
+     * packs, see {@link PackFold#settled}.
      *
      * @param trims the latest trim of each object partition, by partition
      */
@@ -130,7 +143,7 @@ public final class StreamFold {
                 return row;
             }
         }
-        return row.sources().isEmpty() ? row : erased(row);
+        return row.sources().isEmpty() || row.pack() != null ? row : erased(row);
     }
 
     /** Applies the placement of one of the stream's chunks. */
@@ -154,7 +167,8 @@ public final class StreamFold {
                         row.nextChunk(),
                         row.dueMs(),
                         row.nodes(),
-                        row.deleteRoundCount()),
+                        row.deleteRoundCount(),
+                        row.pack()),
                 limits);
     }
 
@@ -178,6 +192,14 @@ public final class StreamFold {
                 && row.leaseEndMs() == 0;
     }
 
+    /**
+     * Returns whether a first commit may still arrive, which only the end of the lease rules out.
+     */
+    static boolean awaitsCommit(StreamRow row) {
+        return row.phase() == StreamPhase.KEPT
+                && (row.pack() != null ? row.pack().hasUnclaimed() : row.sources().isEmpty());
+    }
+
     /** Starts the lease of a stream that {@link #awaitsLease}. */
     static StreamRow leaseStarted(StreamRow row, long nowMs, GarbageLimits limits) {
         long leaseEndMs = nowMs + limits.unplacedMs();
@@ -194,13 +216,14 @@ public final class StreamFold {
                         0,
                         0,
                         row.nodes(),
-                        0),
+                        0,
+                        null),
                 limits);
     }
 
     /** Returns whether the stream is being deleted or is already deleted, and has no owner. */
     static boolean isBeingDeleted(StreamRow row) {
-        return row.phase() != StreamPhase.KEPT && row.owners().isEmpty();
+        return row.phase() != StreamPhase.KEPT && !row.isOwned();
     }
 
     /** Returns the action that is due at {@code nowMs}. */
@@ -212,7 +235,7 @@ public final class StreamFold {
             case RELEASED -> row.dueMs() <= nowMs ? Due.DELETE : Due.NOTHING;
             case GONE -> row.dueMs() <= nowMs ? Due.REMOVE_ROW : Due.NOTHING;
             case KEPT -> {
-                long endMs = row.owners().isEmpty() ? retainedUntilMs(row, limits) : 0;
+                long endMs = !row.isOwned() ? retainedUntilMs(row, limits) : 0;
                 if (endMs > 0 && endMs <= nowMs) {
                     yield Due.DELETE;
                 }
@@ -240,7 +263,8 @@ public final class StreamFold {
                         row.nextChunk(),
                         row.phase() == StreamPhase.KEPT || isBeingDeleted(row) ? row.dueMs() : 0,
                         row.nodes(),
-                        row.deleteRoundCount()),
+                        row.deleteRoundCount(),
+                        row.pack()),
                 limits);
     }
 
@@ -342,11 +366,15 @@ public final class StreamFold {
                 nextChunk,
                 Math.max(1, dueMs),
                 nodes,
-                deleteAttempts);
+                deleteAttempts,
+                row.pack());
     }
 
     /** Returns the time at which a stream without owners may be deleted, or 0 for never. */
     private static long retainedUntilMs(StreamRow row, GarbageLimits limits) {
+        if (row.pack() != null) {
+            return PackFold.retainedUntilMs(row, row.pack(), limits);
+        }
         if (!row.sources().isEmpty()) {
             return row.releasedMs() + limits.horizonMs();
         }
@@ -354,12 +382,12 @@ public final class StreamFold {
     }
 
     /** Returns the row with its next due time set. */
-    private static StreamRow withNextDueTime(StreamRow row, GarbageLimits limits) {
+    static StreamRow withNextDueTime(StreamRow row, GarbageLimits limits) {
         if (row.phase() != StreamPhase.KEPT) {
             return row;
         }
         long dueMs;
-        if (!row.owners().isEmpty()) {
+        if (row.isOwned()) {
             dueMs = row.checkMs();
         } else {
             dueMs = retainedUntilMs(row, limits);

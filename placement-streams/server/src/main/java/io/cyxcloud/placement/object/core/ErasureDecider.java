@@ -45,7 +45,11 @@ public final class ErasureDecider {
 
     static Decision<ObjectEvent, ObjectReply> erase(
             ObjectState state, EraseObject erase, long logMs) {
-        if (state.versions().size() > ROWS_MAX || state.history().rows().size() > ROWS_MAX) {
+        KeyHistory history = state.history();
+        if (state.versions().size() > ROWS_MAX
+                || history.rows().size() > ROWS_MAX
+                || history.removed().size() > ROWS_MAX
+                || history.formerPacks().size() > ROWS_MAX) {
             return rejected(
                     Rejection.INVALID_ARGUMENT,
                     "the key has more than %,d live or historical versions: delete some live versions, or"
@@ -54,7 +58,8 @@ public final class ErasureDecider {
         }
         List<ObjectRow> live = liveObjects(state);
         List<ObjectRow> all = new ArrayList<>(live);
-        all.addAll(state.history().rows());
+        all.addAll(history.rows());
+        history.removed().forEach(removed -> all.add(removed.row()));
         Set<VersionId> named = ids(all.stream().filter(row -> isNamed(row, erase.version())));
         if (named.isEmpty()) {
             return erase.version() == null

@@ -1,9 +1,14 @@
 package io.cyxcloud.placement.object.core;
 
+import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.state.RemovedRow;
+import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a key's history that a command needs.
@@ -14,19 +19,61 @@ import java.util.Set;
  * @param erased the versions to remove from the history
  * @param erasedMs the log time of the key's latest erasure in Unix ms, or 0 if there was none;
  *     loaded for restores
+ * @param removed removed versions with inline or packed bodies: all of them, without inline bytes,
+ *     for an erasure, and the named one for a relocation
+ * @param formerPacks the packs that the key's versions were relocated from, loaded for erasures
  */
-public record KeyHistory(List<ObjectRow> rows, Set<VersionId> erased, long erasedMs) {
+public record KeyHistory(
+        List<ObjectRow> rows,
+        Set<VersionId> erased,
+        long erasedMs,
+        List<RemovedRow> removed,
+        List<FormerPack> formerPacks) {
+    /** A pack that may still hold a copy of a version's bytes. */
+    public record FormerPack(VersionId version, StreamId pack) {}
+
     public static final KeyHistory UNKNOWN = new KeyHistory(List.of(), Set.of(), 0);
 
     public KeyHistory {
         rows = List.copyOf(rows);
         erased = Set.copyOf(erased);
+        removed = List.copyOf(removed);
+        formerPacks = List.copyOf(formerPacks);
+    }
+
+    /** Creates a history without removed or relocated versions. */
+    public KeyHistory(List<ObjectRow> rows, Set<VersionId> erased, long erasedMs) {
+        this(rows, erased, erasedMs, List.of(), List.of());
+    }
+
+    /** Returns a removed version, or null if it is not loaded. */
+    @Nullable RemovedRow findRemoved(VersionId version) {
+        for (RemovedRow one : removed) {
+            if (one.row().id().equals(version)) {
+                return one;
+            }
+        }
+        return null;
+    }
+
+    /** Returns this history with another body for a removed version. */
+    KeyHistory withBody(VersionId version, ObjectBody body) {
+        RemovedRow old = findRemoved(version);
+        if (old == null) {
+            throw new IllegalStateException("version " + version + " is not in the history");
+        }
+        List<RemovedRow> updated = new ArrayList<>(removed);
+        updated.set(
+                updated.indexOf(old), new RemovedRow(old.row().withBody(body), old.removedMs()));
+        return new KeyHistory(rows, erased, erasedMs, updated, formerPacks);
     }
 
     KeyHistory without(Set<VersionId> erasedIds, long atMs) {
         return new KeyHistory(
                 rows.stream().filter(row -> !erasedIds.contains(row.id())).toList(),
                 erasedIds,
-                atMs);
+                atMs,
+                removed.stream().filter(one -> !erasedIds.contains(one.row().id())).toList(),
+                formerPacks);
     }
 }

@@ -75,6 +75,8 @@ public final class ObjectFold {
                             set.version(),
                             set.sequence(),
                             version -> version.withAcl(set.acl()));
+            case DataRelocated moved when moved.removed() ->
+                    state.withHistory(state.history().withBody(moved.version(), moved.body()));
             case DataRelocated moved ->
                     updateVersion(
                             state,

@@ -1,17 +1,21 @@
 package io.cyxcloud.placement.object.core;
 
 import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects the commit of a stream whose lease had expired when the command was appended, because its
@@ -32,17 +36,32 @@ public final class StreamLease {
         if (decision.events().isEmpty()) {
             return decision; // Already rejected, or a retry of a commit that arrived in time.
         }
-        for (StreamManifest stream : newStreams(command)) {
-            if (stream.leaseEndMs() > 0 && timeMs > stream.leaseEndMs()) {
-                return Decision.reply(
-                        new ObjectRejected(
-                                Rejection.LEASE_EXPIRED,
-                                "the lease of stream %s expired at %d; log time is %d"
-                                        .formatted(stream.stream(), stream.leaseEndMs(), timeMs),
-                                timeMs));
+        ObjectBody body = newBody(command);
+        if (body instanceof Packed packed) {
+            return isExpired(packed.leaseEndMs(), timeMs)
+                    ? expired(packed.pack(), packed.leaseEndMs(), timeMs)
+                    : decision;
+        }
+        for (StreamManifest stream : streams(body)) {
+            if (isExpired(stream.leaseEndMs(), timeMs)) {
+                return expired(stream.stream(), stream.leaseEndMs(), timeMs);
             }
         }
         return decision;
+    }
+
+    private static boolean isExpired(long leaseEndMs, long timeMs) {
+        return leaseEndMs > 0 && timeMs > leaseEndMs;
+    }
+
+    private static Decision<ObjectEvent, ObjectReply> expired(
+            StreamId stream, long leaseEndMs, long timeMs) {
+        return Decision.reply(
+                new ObjectRejected(
+                        Rejection.LEASE_EXPIRED,
+                        "the lease of stream %s expired at %d; log time is %d"
+                                .formatted(stream, leaseEndMs, timeMs),
+                        timeMs));
     }
 
     /**
@@ -69,17 +88,20 @@ public final class StreamLease {
     }
 
     /**
-     * Returns the streams that the command adds. The parts of an upload were checked when they were
-     * committed.
+     * Returns the data that the command adds, if any. The parts of an upload were checked when they
+     * were committed.
      */
-    private static List<StreamManifest> newStreams(ObjectCommand command) {
-        if (command instanceof CommitObject commit) {
-            return streams(commit.version().body());
-        }
-        return command instanceof CommitPart part ? List.of(part.part().stream()) : List.of();
+    private static @Nullable ObjectBody newBody(ObjectCommand command) {
+        return switch (command) {
+            case CommitObject commit -> commit.version().body();
+            case RelocateData relocate -> relocate.body();
+            case CommitPart part -> new Streamed(List.of(part.part().stream()));
+            default -> null;
+        };
     }
 
-    static List<StreamManifest> streams(ObjectBody body) {
+    /** Returns the streams that belong to a body alone, so no pack. */
+    static List<StreamManifest> streams(@Nullable ObjectBody body) {
         return body instanceof Streamed streamed ? streamed.streams() : List.of();
     }
 }

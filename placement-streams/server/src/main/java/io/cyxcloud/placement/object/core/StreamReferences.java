@@ -29,6 +29,7 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -75,9 +76,11 @@ public final class StreamReferences {
         ObjectState state = before;
         for (ObjectEvent event : events) {
             ObjectState after = ObjectFold.apply(state, event);
+
             releaseRemovedVersions(state, after, position, derived);
             switch (event) {
                 case ObjectCommitted committed -> {
+                    PackReferences.commit(committed, position, derived);
                     if (committed.fromUpload() == null) {
                         OwnerId owner = OwnerId.of(committed.version().id());
                         StreamLease.streams(committed.version().body())
@@ -103,9 +106,15 @@ public final class StreamReferences {
                                 derived);
                 case UploadAborted aborted ->
                         releaseParts(aborted.upload(), parts, Set.of(), position, derived);
-                case ObjectErased erased -> releaseErased(before, erased, position, derived);
+                case ObjectErased erased -> {
+                    releaseErased(before, erased, position, derived);
+                    PackReferences.erase(before, erased, position, derived);
+                }
+                case DataRelocated moved -> {
+                    relocate(state, moved, position, derived);
+                    PackReferences.relocate(state, moved, position, derived);
+                }
                 case DeleteMarkerCreated _,
-                        DataRelocated _,
                         ObjectDeleted _,
                         ObjectTagged _,
                         ObjectRetentionSet _,
@@ -121,6 +130,24 @@ public final class StreamReferences {
         return derived;
     }
 
+    /** The old streams stay for the history window, because history rows still refer to them. */
+    private static void relocate(
+            ObjectState before,
+            DataRelocated moved,
+            CommandPosition position,
+            List<StreamEvent> derived) {
+        if (before.find(new ExactVersion(moved.sequence(), moved.version()))
+                instanceof ObjectRow row) {
+            OwnerId owner = ownerOf(row);
+            for (StreamManifest stream : StreamLease.streams(moved.body())) {
+                derived.add(referenced(stream, owner, position));
+            }
+            for (StreamManifest stream : StreamLease.streams(row.version().body())) {
+                derived.add(released(stream.stream(), owner, position));
+            }
+        }
+    }
+
     /** Releases the streams of versions that are in {@code before} but not in {@code after}. */
     private static void releaseRemovedVersions(
             ObjectState before,
@@ -134,6 +161,7 @@ public final class StreamReferences {
                                     other.sequence() == version.sequence()
                                             && other.id().equals(version.id()));
             if (!remains && version instanceof ObjectRow row) {
+                PackReferences.remove(row, position, derived);
                 streamsOf(row)
                         .forEach(stream -> derived.add(released(stream, ownerOf(row), position)));
             }

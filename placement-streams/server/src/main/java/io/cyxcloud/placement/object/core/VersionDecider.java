@@ -50,8 +50,7 @@ final class VersionDecider {
                                     : deleteCurrent(state, delete);
             case EraseObject erase -> ErasureDecider.erase(state, erase, logMs);
             case ExpireVersion expire -> ExpiryDecider.expire(state, expire, logMs);
-            case RelocateData _ ->
-                    Decision.reply(new ObjectRejected(Rejection.INVALID_ARGUMENT, "not supported"));
+            case RelocateData relocate -> RelocationDecider.decide(state, relocate);
             case TagObject tag -> tag(state, tag);
             case SetObjectRetention retain -> retain(state, retain, logMs);
             case SetObjectLegalHold hold -> hold(state, hold);

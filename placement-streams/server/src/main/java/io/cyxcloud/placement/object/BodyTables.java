@@ -1,0 +1,186 @@
+package io.cyxcloud.placement.object;
+
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
+import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.state.RemovedRow;
+import io.cyxcloud.events.state.VersionRow;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.placement.object.core.KeyHistory.FormerPack;
+import io.cyxcloud.placement.object.core.ObjectState;
+import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.placement.store.StoreKeys;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores where the bytes of inline and packed versions are. A history row with such a body may be
+ * outdated: the version's existing row, or else its {@link RemovedRow}, has the current one. A
+ * relocation therefore changes one row, however long the version's history is.
+ */
+final class BodyTables {
+    private static final AvroCodec<RemovedRow> REMOVED = AvroCodec.strict(RemovedRow.class);
+
+    private final Rows rows;
+    private final HistoryTables history;
+
+    BodyTables(Rows rows, HistoryTables history) {
+        this.rows = rows;
+        this.history = history;
+    }
+
+    /** Returns an existing version with its inline bytes loaded, if it has an inline body. */
+    ObjectRow withBytes(BucketId bucket, String key, ObjectRow row) {
+        if (!(row.version().body() instanceof Inline inline) || inline.ciphertext().size() > 0) {
+            return row;
+        }
+        byte[] ciphertext = rows.findBytes(ObjectKeys.inline(bucket, key, row));
+        if (ciphertext == null) {
+            throw new IllegalStateException("the inline bytes of " + key + " are missing");
+        }
+        return row.withBody(inline.withCiphertext(ciphertext));
+    }
+
+    static ObjectRow withoutBytes(ObjectRow row) {
+        return row.version().body() instanceof Inline inline
+                ? row.withBody(inline.withoutCiphertext())
+                : row;
+    }
+
+    /** Returns a removed version including inline bytes, or null if the history has none. */
+    @Nullable RemovedRow removed(BucketId bucket, String key, VersionId version) {
+        return rows.find(REMOVED, ObjectKeys.removed(bucket, key, version));
+    }
+
+    /** Returns up to {@code rowsMax} removed versions of a key, without inline bytes. */
+    List<RemovedRow> removed(BucketId bucket, String key, int rowsMax) {
+        Bytes prefix = ObjectKeys.removedOfKey(bucket, key);
+        List<RemovedRow> found = new ArrayList<>();
+        rows.scan(
+                prefix,
+                StoreKeys.after(prefix),
+                (_, bytes) -> {
+                    RemovedRow one = REMOVED.decode(bytes);
+                    found.add(new RemovedRow(withoutBytes(one.row()), one.removedMs()));
+                    return found.size() < rowsMax;
+                });
+        return found;
+    }
+
+    /** Returns up to {@code rowsMax} packs that versions of a key were relocated from. */
+    List<FormerPack> formerPacks(BucketId bucket, String key, int rowsMax) {
+        Bytes prefix = ObjectKeys.formerEntries(bucket, key);
+        List<FormerPack> found = new ArrayList<>();
+        rows.scan(
+                prefix,
+                StoreKeys.after(prefix),
+                (at, _) -> found.add(ObjectKeys.formerPack(at)) && found.size() < rowsMax);
+        return found;
+    }
+
+    /** Returns the versions that were relocated from an entry within the history window. */
+    List<ExactVersion> movedFrom(BucketId bucket, String key, Packed entry) {
+        Bytes prefix = ObjectKeys.formerEntries(bucket, key, entry);
+        List<ExactVersion> found = new ArrayList<>(); // One, unless the entry was restored.
+        rows.scan(
+                prefix,
+                StoreKeys.after(prefix),
+                (at, sequence) ->
+                        found.add(
+                                new ExactVersion(
+                                        ByteBuffer.wrap(sequence).getLong(),
+                                        ObjectKeys.formerPack(at).version())));
+        return found;
+    }
+
+    /** Writes the differences between the bodies of two states. */
+    void store(ForKey command, ObjectState before, ObjectState after, CommandTimestamp at) {
+        BucketId bucket = command.bucket();
+        String key = command.key();
+        Map<Long, ObjectRow> successors = new HashMap<>();
+        for (VersionRow version : after.versions()) {
+            if (version instanceof ObjectRow row) {
+                successors.put(row.sequence(), row);
+            }
+        }
+        for (VersionRow version : before.versions()) {
+            if (!(version instanceof ObjectRow row) || row.version().body() instanceof Streamed) {
+                continue;
+            }
+            ObjectRow successor = successors.get(row.sequence());
+            if (successor == null || !successor.id().equals(row.id())) {
+                remove(bucket, key, row, after.history().erased().contains(row.id()), at);
+            } else if (!successor.version().body().equals(row.version().body())) {
+                leave(bucket, key, row, successor.version().body(), at);
+            }
+        }
+        for (VersionRow version : after.versions()) {
+            // Empty bytes mean that the row was loaded from the store.
+            if (version instanceof ObjectRow row
+                    && row.version().body() instanceof Inline inline
+                    && inline.ciphertext().size() > 0) {
+                rows.putBytes(ObjectKeys.inline(bucket, key, row), inline.ciphertext().toArray());
+            }
+        }
+        if (command instanceof RelocateData && !before.history().equals(after.history())) {
+            RemovedRow moved = after.history().removed().getFirst();
+            rows.put(REMOVED, ObjectKeys.removed(bucket, key, moved.row().id()), moved);
+            retainFormerEntry(bucket, key, before.history().removed().getFirst().row(), at);
+        }
+    }
+
+    private void remove(
+            BucketId bucket, String key, ObjectRow row, boolean isErased, CommandTimestamp at) {
+        ObjectRow kept = row;
+        if (row.version().body() instanceof Inline inline) {
+            Bytes inlineKey = ObjectKeys.inline(bucket, key, row);
+            byte[] ciphertext = rows.findBytes(inlineKey);
+            if (ciphertext == null) {
+                return;
+            }
+            kept = row.withBody(inline.withCiphertext(ciphertext));
+            rows.drop(inlineKey);
+        }
+        if (!isErased) {
+            history.retain(
+                    ObjectKeys.removed(bucket, key, row.id()),
+                    REMOVED.encode(new RemovedRow(kept, at.logMs())),
+                    at);
+        }
+    }
+
+    /** Gives up the location of an existing version that now has another body. */
+    private void leave(
+            BucketId bucket, String key, ObjectRow row, ObjectBody to, CommandTimestamp at) {
+        if (row.version().body() instanceof Inline) {
+            rows.drop(ObjectKeys.inline(bucket, key, row));
+        }
+        retainFormerEntry(bucket, key, row, at);
+        if (to instanceof Streamed streamed) { // It will not get a RemovedRow.
+            history.replaceBody(bucket, key, row.id(), streamed);
+        }
+    }
+
+    /** Records the old pack for as long as it may exist, for erasures and for restores. */
+    private void retainFormerEntry(
+            BucketId bucket, String key, ObjectRow row, CommandTimestamp at) {
+        if (row.version().body() instanceof Packed entry) {
+            history.retain(
+                    ObjectKeys.formerEntry(bucket, key, entry, row.id()),
+                    ByteBuffer.allocate(Long.BYTES).putLong(row.sequence()).array(),
+                    at);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.cyxcloud.placement.object.core;
+
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
+import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.state.RemovedRow;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.runtime.core.Decision;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides relocations. Object Lock does not prevent them, because the content stays the same. A
+ * version that only the history needs can move into a pack, so that its old pack can be deleted.
+ */
+final class RelocationDecider {
+    private RelocationDecider() {}
+
+    static Decision<ObjectEvent, ObjectReply> decide(ObjectState state, RelocateData command) {
+        ObjectRow live = state.find(command.version()) instanceof ObjectRow object ? object : null;
+        RemovedRow removed = state.history().findRemoved(command.version().id());
+        ObjectRow row = live != null || removed == null ? live : removed.row();
+        if (row == null) {
+            return rejected(Rejection.NO_SUCH_VERSION, command.version().text());
+        }
+        ObjectBody body = row.version().body();
+        if (body.equals(command.body())) {
+            return Decision.reply(new ObjectAccepted());
+        }
+        if (!Objects.equals(body.firstStream(), command.from())) {
+            return rejected(Rejection.PRECONDITION_FAILED, "the data was relocated concurrently");
+        }
+        String problem = problem(row, live == null, command.body());
+        return problem != null
+                ? rejected(Rejection.INVALID_ARGUMENT, problem)
+                : Decision.of(
+                        new ObjectAccepted(),
+                        new DataRelocated(
+                                command.bucket(),
+                                command.key(),
+                                row.id(),
+                                row.sequence(),
+                                live == null,
+                                command.body()));
+    }
+
+    /** Returns why a body cannot replace that of a version, or null if it can. */
+    private static @Nullable String problem(ObjectRow row, boolean isRemoved, ObjectBody to) {
+        ObjectBody from = row.version().body();
+        if (from.lengthBytes() != to.lengthBytes()) {
+            return "the new body has "
+                    + to.lengthBytes()
+                    + " bytes: expected "
+                    + from.lengthBytes();
+        }
+        if (row.fromUpload() != null && !partLengths(from).equals(partLengths(to))) {
+            return "a multipart object must keep one stream per part";
+        }
+        return switch (to) {
+            case Inline _ -> "data cannot be relocated into the log";
+            case Packed packed when packed.pack().equals(from.firstStream()) ->
+                    "the data is already in that pack";
+            case Packed packed ->
+                    keepsKey(from, packed.key())
+                            ? null
+                            : "copied ciphertext must keep its data key";
+            case Streamed _ when isRemoved -> "a removed version can be relocated only into a pack";
+            case Streamed _ when to.firstStream() == null -> "the new body has no stream";
+            case Streamed _ ->
+                    Collections.disjoint(streamIds(from), streamIds(to))
+                            ? null
+                            : "the new body must not reuse a stream of the old one";
+        };
+    }
+
+    private static boolean keepsKey(ObjectBody from, WrappedKey key) {
+        return switch (from) {
+            case Inline inline -> inline.key().equals(key);
+            case Packed packed -> packed.key().equals(key);
+            case Streamed _ -> true; // A stream is encrypted differently, so it cannot be copied.
+        };
+    }
+
+    private static List<Long> partLengths(ObjectBody body) {
+        return StreamLease.streams(body).stream().map(StreamManifest::lengthBytes).toList();
+    }
+
+    private static Set<StreamId> streamIds(ObjectBody body) {
+        return body instanceof Packed packed
+                ? Set.of(packed.pack())
+                : StreamLease.streams(body).stream()
+                        .map(StreamManifest::stream)
+                        .collect(Collectors.toSet());
+    }
+
+    private static Decision<ObjectEvent, ObjectReply> rejected(Rejection reason, String detail) {
+        return Decision.reply(new ObjectRejected(reason, detail));
+    }
+}

@@ -1,0 +1,317 @@
+package io.cyxcloud.placement.model;
+
+import io.cyxcloud.events.chunk.PlacementEvent;
+import io.cyxcloud.events.chunk.StreamEvent;
+import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.node.NodeCommand.DeleteShards;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
+import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.PackShape;
+import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.object.WriteMethod;
+import io.cyxcloud.events.query.CompactionReason;
+import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
+import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.StoredVersion;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.placement.client.RoutedMetadata;
+import io.cyxcloud.placement.membership.core.MembershipLimits;
+import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.query.EndOffsetSource;
+import io.cyxcloud.placement.query.QueryService;
+import io.cyxcloud.placement.runtime.AggregateKind;
+import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.topology.ServedPartitions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The real object and chunk processors behind the real client, with a packer that moves no bytes.
+ */
+final class PackFixture implements CommandLog, EndOffsetSource {
+    static final int OBJECT_PARTITIONS = 2;
+    static final long MINUTE_MS = 60_000;
+    static final long LEASE_MS = 60 * MINUTE_MS;
+    static final long HORIZON_MS = 300 * MINUTE_MS;
+    static final int ENTRY_BYTES = 16;
+
+    final Metadata metadata;
+    final BucketId bucket;
+    final FoldTask chunks;
+    final List<FoldTask> objects = new ArrayList<>();
+    final List<ObjectEvent> events = new ArrayList<>();
+    final Set<StreamId> deleted = new HashSet<>();
+    long nowMs = 1_000_000_000_000L;
+
+    /** Whether the stream events of each command are delivered twice. */
+    boolean repeatsEvents;
+
+    private final List<TopicLog<ObjectCommand>> commands = new ArrayList<>();
+    private final TopicLog<PlacementEvent> placements = new TopicLog<>(Topics.PLACEMENTS, 0);
+    private final TopicLog<StreamEvent> streams = new TopicLog<>(Topics.STREAM_EVENTS, 0);
+    final ServedPartitions served = new ServedPartitions();
+    private long idCount = 100;
+
+    PackFixture(Path directory) {
+        var limits =
+                new FoldLimits(
+                        MembershipLimits.DEFAULT,
+                        GarbageLimits.of(HORIZON_MS, 3 * LEASE_MS),
+                        OBJECT_PARTITIONS,
+                        1,
+                        _ -> {});
+        for (int i = 0; i < OBJECT_PARTITIONS; i++) {
+            commands.add(new TopicLog<>(Topics.OBJECT_COMMANDS, i));
+            objects.add(
+                    FoldTask.of(
+                            directory,
+                            AggregateKind.OBJECTS,
+                            served,
+                            limits,
+                            i,
+                            List.of(commands.get(i))));
+        }
+        chunks =
+                FoldTask.of(
+                        directory,
+                        AggregateKind.CHUNKS,
+                        served,
+                        limits,
+                        0,
+                        List.of(placements, streams));
+        var queries =
+                new QueryService(
+                        served,
+                        this,
+                        _ -> List.of(),
+                        partition ->
+                                CompletableFuture.completedFuture(
+                                        apply(partition, new IdleTick(command()))));
+        metadata = new RoutedMetadata(queries, this, Duration.ofMinutes(1));
+        bucket = Given.BUCKET;
+    }
+
+    CommandId command() {
+        return Given.command(++idCount);
+    }
+
+    /** Places a pack with one entry per key. */
+    List<Packed> pack(List<WrappedKey> keys) {
+        StreamId pack = new StreamId(Given.id(++idCount));
+        placements.append(StreamWrites.placed(pack, nowMs, nowMs + LEASE_MS), nowMs);
+        var shape =
+                new PackShape(
+                        "COMPACT",
+                        List.of(),
+                        RedundancyScheme.RS_4_2,
+                        ENTRY_BYTES * keys.size(),
+                        keys.size());
+        List<Packed> entries = new ArrayList<>();
+        for (WrappedKey key : keys) {
+            entries.add(
+                    new Packed(
+                            pack,
+                            entries.size(),
+                            entries.size() * ENTRY_BYTES,
+                            ENTRY_BYTES,
+                            key,
+                            nowMs + LEASE_MS,
+                            shape));
+        }
+        return entries;
+    }
+
+    List<Packed> pack(int entryCount) {
+        return pack(Stream.generate(() -> inline().key()).limit(entryCount).toList());
+    }
+
+    Inline inline() {
+        return Given.inline(++idCount, ENTRY_BYTES);
+    }
+
+    /** Writes a new pack with an entry for each key, and returns its id. */
+    StreamId putPack(String... keys) {
+        List<Packed> entries = pack(keys.length);
+        for (int i = 0; i < keys.length; i++) {
+            put(keys[i], entries.get(i), 0);
+        }
+        return entries.getFirst().pack();
+    }
+
+    ObjectReply put(String key, ObjectBody body, long restoredFromMs) {
+        var version =
+                new ObjectVersion(
+                        new VersionId(Given.id(++idCount)),
+                        body.lengthBytes(),
+                        "e" + idCount,
+                        nowMs,
+                        "COMPACT",
+                        Map.of(),
+                        Map.of(),
+                        Map.of(),
+                        body);
+        return metadata.execute(
+                new CommitObject(
+                        command(),
+                        bucket,
+                        key,
+                        version,
+                        new Always(),
+                        WriteMethod.PUT,
+                        restoredFromMs));
+    }
+
+    void delete(String key) {
+        metadata.execute(new DeleteObject(command(), bucket, key, new Always(), nowMs));
+    }
+
+    void erase(String key) {
+        metadata.execute(new EraseObject(command(), bucket, key, null, "test", false));
+    }
+
+    ObjectRow current(String key) {
+        return metadata.object(bucket, key).orElseThrow();
+    }
+
+    /** Returns the commands that move versions into one new pack. */
+    List<RelocateData> repack(List<StoredVersion> versions) {
+        List<RelocateData> moves = new ArrayList<>();
+        if (!versions.isEmpty()) {
+            List<Packed> entries = pack(versions.stream().map(v -> dataKey(v.row())).toList());
+            versions.forEach(
+                    version -> moves.add(version.relocateTo(command(), entries.get(moves.size()))));
+        }
+        return moves;
+    }
+
+    /** Moves all members of the packs into one new pack. */
+    void compact(List<StreamId> packs) {
+        sweep();
+        metadata.relocate(repack(metadata.packMembers(packs)));
+    }
+
+    List<StreamId> candidates(CompactionReason reason) {
+        sweep();
+        List<StreamId> packs = new ArrayList<>();
+        Bytes cursor = Bytes.EMPTY;
+        do {
+            PacksResponse page = metadata.packsToCompact(0, reason, nowMs + 1, cursor, 2);
+            page.packs().forEach(pack -> packs.add(pack.pack()));
+            cursor = page.next();
+        } while (cursor.size() > 0);
+        return packs;
+    }
+
+    List<StoredVersion> inlineVersions(long beforeMs) {
+        List<StoredVersion> versions = new ArrayList<>();
+        for (int partition = 0; partition < OBJECT_PARTITIONS; partition++) {
+            Bytes cursor = Bytes.EMPTY;
+            do {
+                StoredVersionsResponse page =
+                        metadata.inlineVersions(partition, beforeMs, cursor, 2);
+                versions.addAll(page.versions());
+                cursor = page.next();
+            } while (cursor.size() > 0);
+        }
+        return versions;
+    }
+
+    static WrappedKey dataKey(ObjectRow row) {
+        return switch (row.version().body()) {
+            case Inline inline -> inline.key();
+            case Packed packed -> packed.key();
+            case Streamed streamed -> streamed.streams().getFirst().key();
+        };
+    }
+
+    void broadcast(Supplier<ObjectCommand> command) {
+        for (int partition = 0; partition < OBJECT_PARTITIONS; partition++) {
+            apply(partition, command.get());
+        }
+    }
+
+    /** Advances log time in steps that are no clock jumps, and sweeps after each. */
+    void advance(long minutes) {
+        for (long left = minutes; left > 0; left -= 30) {
+            nowMs += Math.min(left, 30) * MINUTE_MS;
+            broadcast(() -> new IdleTick(command()));
+            sweep();
+        }
+    }
+
+    /** Lets the chunk partition catch up, and returns all streams whose deletion was ordered. */
+    Set<StreamId> sweep() {
+        chunks.setClock(nowMs);
+        chunks.drain();
+        for (int step = 0; step < 4; step++) {
+            chunks.punctuate(nowMs);
+        }
+        for (var command : chunks.take(Topics.NODE_COMMANDS)) {
+            ((DeleteShards) command).shards().forEach(shard -> deleted.add(shard.chunk().stream()));
+        }
+        return deleted;
+    }
+
+    @Override
+    public <T> CompletableFuture<LogPosition> append(
+            Topic<T> topic, int partition, byte[] key, T value) {
+        return CompletableFuture.completedFuture(
+                new LogPosition(partition, apply(partition, (ObjectCommand) value)));
+    }
+
+    @Override
+    public int partitionCount(Topic<?> topic) {
+        return topic.equals(Topics.OBJECT_COMMANDS) ? OBJECT_PARTITIONS : 1;
+    }
+
+    @Override
+    public CompletableFuture<Long> endOffset(Topic<?> topic, int partition) {
+        return CompletableFuture.completedFuture(0L); // Commands are applied on append.
+    }
+
+    @Override
+    public void close() {}
+
+    private synchronized long apply(int partition, ObjectCommand command) {
+        commands.get(partition).append(command, ++nowMs);
+        FoldTask task = objects.get(partition);
+        task.drain();
+        events.addAll(task.peek(Topics.OBJECT_EVENTS));
+        List<StreamEvent> emitted = task.take(Topics.STREAM_EVENTS);
+        for (int copy = repeatsEvents ? 2 : 1; copy > 0; copy--) {
+            emitted.forEach(event -> streams.append(event, nowMs));
+        }
+        return task.read[0] - 1L;
+    }
+}

@@ -1,0 +1,294 @@
+package io.cyxcloud.placement.model;
+
+import static io.cyxcloud.events.query.CompactionReason.GARBAGE;
+import static io.cyxcloud.events.query.CompactionReason.PURGE;
+import static io.cyxcloud.events.query.CompactionReason.SMALL;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
+import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.object.ObjectCommand.TagObject;
+import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
+import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
+import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.query.StoredVersion;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.object.core.Given;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Relocation, compaction and deletion of packs. The history window is 5 hours and a lease 1 hour.
+ */
+final class PackLifetimeTest {
+    private final PackFixture at;
+
+    PackLifetimeTest(@TempDir Path directory) {
+        at = new PackFixture(directory);
+    }
+
+    @Test
+    void packingMovesInlineBytesOutOfTheStoreAndChangesNothingElse() {
+        Inline body = at.inline();
+        at.put("old", body, 0);
+        at.put("empty", new Inline(at.inline().key(), Bytes.ofHex("00"), 0), 0);
+        long thenMs = ++at.nowMs;
+        at.metadata.execute(
+                new TagObject(at.command(), at.bucket, "old", null, Map.of("a", "b"), thenMs));
+        at.put("new", at.inline(), 0);
+        ObjectRow before = at.current("old");
+        var size = at.metadata.size(List.of(at.bucket));
+
+        List<StoredVersion> found = at.inlineVersions(thenMs);
+        assertThat(found).containsExactly(new StoredVersion(at.bucket, "old", before, 0));
+        List<RelocateData> moves = at.repack(found);
+        assertThat(at.metadata.relocate(moves)).containsExactly(new ObjectAccepted());
+
+        ObjectBody packed = moves.getFirst().body();
+        assertThat(before.version().body()).isEqualTo(body);
+        assertThat(at.current("old")).isEqualTo(before.withBody(packed));
+        assertThat(asOf("old", thenMs).version())
+                .isEqualTo(before.version().withBody(packed).withTags(Map.of()));
+        assertThat(at.metadata.size(List.of(at.bucket))).isEqualTo(size);
+        assertThat(at.inlineVersions(Long.MAX_VALUE))
+                .extracting(StoredVersion::key)
+                .containsExactly("new");
+        assertThat(at.objects.stream().mapToInt(task -> task.rows("ij").size()).sum()).isEqualTo(2);
+        assertThat(at.events)
+                .filteredOn(ObjectCommitted.class::isInstance)
+                .hasSize(3)
+                .allMatch(event ->
+                        ((ObjectCommitted) event).version().body() instanceof Inline inline
+                                && inline.ciphertext().size() == 0);
+    }
+
+    @Test
+    void repeatedStaleLateAndInvalidRelocationsChangeNothing() {
+        at.put("key", at.inline(), 0);
+        List<StoredVersion> found = at.inlineVersions(Long.MAX_VALUE);
+        List<RelocateData> expired = at.repack(found);
+        at.advance(61);
+        List<RelocateData> winner = at.repack(found);
+        List<RelocateData> loser = at.repack(found);
+
+        assertThat(rejection(expired.getFirst())).isEqualTo(Rejection.LEASE_EXPIRED);
+        for (ObjectBody invalid :
+                List.of(
+                        at.pack(1).getFirst(),
+                        at.inline(),
+                        new Streamed(List.of(Given.stream(7, 17))))) {
+            assertThat(rejection(found.getFirst().relocateTo(at.command(), invalid)))
+                    .isEqualTo(Rejection.INVALID_ARGUMENT);
+        }
+        at.metadata.relocate(winner);
+        assertThat(at.metadata.relocate(winner)).containsExactly(new ObjectAccepted());
+        assertThat(rejection(loser.getFirst())).isEqualTo(Rejection.PRECONDITION_FAILED);
+        assertThat(at.current("key").version().body()).isEqualTo(winner.getFirst().body());
+        at.erase("key");
+        assertThat(rejection(loser.getFirst())).isEqualTo(Rejection.NO_SUCH_VERSION);
+        assertThat(at.events).filteredOn(DataRelocated.class::isInstance).hasSize(1);
+    }
+
+    @Test
+    void aPackMergedSoonAfterItsCommitsIsDeletedAfterTheGracePeriod() {
+        StreamId first = at.putPack("a", "b");
+        StreamId second = at.putPack("c");
+        assertThat(at.candidates(SMALL)).containsExactly(first, second);
+
+        at.compact(List.of(first, second));
+
+        assertThat(at.candidates(SMALL)).containsExactly(packOf("a"));
+        at.advance(14);
+        assertThat(at.deleted).isEmpty();
+        at.advance(5);
+        assertThat(at.deleted).containsExactlyInAnyOrder(first, second);
+        assertThat(at.chunks.rows("M")).hasSize(3);
+    }
+
+    @Test
+    void aPackCompactedLaterStaysForLogExportsUntilTheWindowEndsOrIsTrimmed() {
+        StreamId first = at.putPack("a");
+        StreamId second = at.putPack("b");
+        at.advance(20);
+        at.compact(List.of(first));
+        at.advance(290);
+        at.compact(List.of(second));
+        assertThat(at.sweep()).isEmpty();
+
+        at.advance(20);
+        assertThat(at.deleted).containsExactly(first);
+        trim();
+        assertThat(at.sweep()).containsExactlyInAnyOrder(first, second);
+    }
+
+    @Test
+    void aPackWaitsForTheCommitOfEveryEntryUntilItsLeaseEnds() {
+        List<Packed> late = at.pack(2);
+        List<Packed> never = at.pack(2);
+        at.put("a", late.get(0), 0);
+        at.put("b", never.get(0), 0);
+        at.erase("a");
+        at.erase("b");
+        trim();
+        at.advance(59);
+        assertThat(at.deleted).isEmpty();
+
+        at.put("c", late.get(1), 0);
+        at.advance(5);
+
+        assertThat(at.deleted).containsExactly(never.get(0).pack());
+        assertThat(at.put("d", never.get(1), 0)).isInstanceOf(ObjectRejected.class);
+    }
+
+    @Test
+    void anEntryThatWasNeverCommittedIsPurgedAfterTheLease() {
+        Packed entry = at.pack(2).getFirst();
+        at.put("a", entry, 0);
+        assertThat(at.candidates(PURGE)).isEmpty();
+        at.advance(61);
+        assertThat(at.candidates(PURGE)).containsExactly(entry.pack());
+    }
+
+    @Test
+    void aCompactionThatStoppedHalfwayIsDueAgain() {
+        StreamId pack = at.putPack("a", "b");
+        at.sweep();
+        at.metadata.relocate(at.repack(at.metadata.packMembers(List.of(pack)).subList(0, 1)));
+        assertThat(at.candidates(PURGE)).isEmpty();
+        at.advance(2);
+        assertThat(at.candidates(PURGE)).containsExactly(pack);
+    }
+
+    @Test
+    void garbageIsDueOnceItHasLeftTheHistoryOrIsTrimmed() {
+        StreamId sparse = at.putPack("a", "b", "c");
+        at.putPack("d", "e", "f");
+        at.delete("a");
+        at.delete("b");
+        at.delete("d");
+        at.advance(299);
+        assertThat(at.candidates(GARBAGE)).isEmpty();
+        at.advance(2);
+        assertThat(at.candidates(GARBAGE)).containsExactly(sparse);
+        assertThat(at.metadata.packMembers(List.of(sparse)))
+                .extracting(StoredVersion::key)
+                .containsExactly("c");
+
+        at.delete("e");
+        assertThat(at.candidates(GARBAGE)).containsExactly(sparse);
+        trim();
+        assertThat(at.candidates(GARBAGE)).containsExactly(sparse, packOf("f"));
+    }
+
+    @Test
+    void anErasureEmptiesEveryPackWithACopyAndKeepsTheHistoryOfItsNeighbours() {
+        StreamId former = at.putPack("secret", "live", "deleted");
+        at.advance(20);
+        long thenMs = at.nowMs;
+        at.delete("deleted");
+        at.compact(List.of(former));
+        StreamId latest = packOf("secret");
+
+        at.erase("secret");
+        assertThat(at.candidates(PURGE)).containsExactly(latest);
+        at.compact(List.of(latest));
+        at.advance(20);
+
+        assertThat(at.deleted).containsExactlyInAnyOrder(former, latest);
+        assertThat(at.candidates(PURGE)).isEmpty();
+        assertThat(asOf("deleted", thenMs).version().body().firstStream())
+                .isEqualTo(packOf("live"));
+    }
+
+    @Test
+    void aPackWhoseOnlyMemberIsErasedIsDeletedAtOnce() {
+        StreamId live = at.putPack("live");
+        StreamId deleted = at.putPack("deleted");
+        at.delete("deleted");
+        at.advance(1);
+
+        at.erase("live");
+        at.erase("deleted");
+
+        assertThat(at.sweep()).containsExactlyInAnyOrder(live, deleted);
+        assertThat(at.chunks.rows("MP")).isEmpty();
+    }
+
+    @Test
+    void aRestoreFollowsARelocationThatOvertookIt() {
+        StreamId old = at.putPack("key");
+        long thenMs = at.nowMs;
+        at.delete("key");
+        ObjectBody read = asOf("key", thenMs).version().body();
+        at.compact(List.of(old));
+        at.advance(20);
+        assertThat(at.deleted).containsExactly(old);
+
+        at.put("key", read.withLease(thenMs + PackFixture.HORIZON_MS), thenMs);
+        at.advance(400);
+
+        assertThat(packOf("key")).isNotIn(at.deleted);
+    }
+
+    @Test
+    void historyFollowsABodyIntoAStream() {
+        at.put("key", at.inline(), 0);
+        long thenMs = at.nowMs;
+        at.metadata.execute(
+                new TagObject(at.command(), at.bucket, "key", null, Map.of("a", "b"), thenMs));
+        var streamed = new Streamed(List.of(Given.stream(7, PackFixture.ENTRY_BYTES)));
+
+        at.metadata.relocate(
+                List.of(
+                        at.inlineVersions(Long.MAX_VALUE)
+                                .getFirst()
+                                .relocateTo(at.command(), streamed)));
+        at.delete("key");
+
+        assertThat(asOf("key", thenMs).version().body()).isEqualTo(streamed);
+    }
+
+    @Test
+    void aLargePackIsListedAndMovedInPagesAndItsRowStaysSmall() {
+        String[] keys =
+                IntStream.range(0, 1_100).mapToObj(i -> i + "x".repeat(200)).toArray(String[]::new);
+        StreamId pack = at.putPack(keys);
+        at.sweep();
+        assertThat(at.chunks.rows("t").values()).singleElement().asString().hasSizeLessThan(400);
+
+        assertThat(at.metadata.packMembers(List.of(pack)))
+                .extracting(StoredVersion::key)
+                .containsExactlyInAnyOrder(keys);
+        at.compact(List.of(pack));
+        at.advance(20);
+        assertThat(at.deleted).containsExactly(pack);
+    }
+
+    private void trim() {
+        at.broadcast(() -> new TrimHistory(at.command(), 0, "test"));
+    }
+
+    private StreamId packOf(String key) {
+        return ((Packed) at.current(key).version().body()).pack();
+    }
+
+    private ObjectRow asOf(String key, long timeMs) {
+        return requireNonNull(at.metadata.findAsOf(at.bucket, key, timeMs).row());
+    }
+
+    private Rejection rejection(RelocateData command) {
+        return ((ObjectRejected) at.metadata.relocate(List.of(command)).getFirst()).reason();
+    }
+}
