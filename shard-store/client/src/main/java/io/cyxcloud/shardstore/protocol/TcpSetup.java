@@ -35,6 +35,9 @@ public final class TcpSetup {
                         new AdaptiveRecvByteBufAllocator(
                                 READ_BYTES_MIN, READ_BYTES_MIN, READ_BYTES_MAX));
         ssl.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MS);
+        // Encrypts each buffer in one pass. The default first regroups them into 16 KiB records,
+        // which costs a copy per frame and an allocation per record.
+        ssl.setWrapDataSize(0);
         channel.pipeline()
                 .addLast(ssl)
                 // All frames of one event loop iteration share a system call.
