@@ -6,6 +6,9 @@ import io.cyxcloud.ingest.api.ShardRebuilder;
 import io.cyxcloud.ingest.api.StreamReader;
 import io.cyxcloud.ingest.api.StreamWriter;
 import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.ingest.keys.LabelCipher;
+import io.cyxcloud.ingest.pack.PackStore;
+import io.cyxcloud.ingest.pack.PackedBodies;
 import io.cyxcloud.ingest.read.ChunkReader;
 import io.cyxcloud.ingest.read.LabelReader;
 import io.cyxcloud.ingest.read.PrefetchingReader;
@@ -18,14 +21,16 @@ import io.cyxcloud.ingest.write.ChunkWriter;
 import io.cyxcloud.ingest.write.PipelinedWriter;
 
 /**
- * The data path of one process: a writer, a reader and inline bodies that share one memory budget.
- * Does not own the transport, the log or the keys. Thread-safe.
+ * The data path of one process: a writer, a reader and packs that share one memory budget. Does not
+ * own the transport, the log or the keys. Thread-safe.
  */
 public final class DataPath {
     private final Workspace workspace;
     private final PipelinedWriter writer;
     private final PrefetchingReader reader;
     private final InlineBodies inlineBodies;
+    private final PackStore packs;
+    private final PackedBodies packedBodies;
 
     /**
      * Creates a data path.
@@ -50,6 +55,15 @@ public final class DataPath {
                         new ShardFailureReporter(log, reporter),
                         workspace);
         this.inlineBodies = new InlineBodies(keys);
+        this.packs = new PackStore(writer.chunks(), reader.chunks(), new LabelCipher(keys));
+        this.packedBodies =
+                new PackedBodies(
+                        packs,
+                        reader.chunks(),
+                        directory,
+                        keys,
+                        workspace,
+                        config.bytesInFlightMax());
     }
 
     /** Creates a rebuilder for a process that only repairs shards and so needs no keys. */
@@ -88,6 +102,15 @@ public final class DataPath {
     /** Returns the reader of the stream labels stored in chunks, used to recover lost metadata. */
     public LabelReader labels() {
         return reader.labels();
+    }
+
+    public PackedBodies packedBodies() {
+        return packedBodies;
+    }
+
+    /** Returns the store of whole packs, used to move and to recover their entries. */
+    public PackStore packs() {
+        return packs;
     }
 
     public InlineBodies inlineBodies() {

@@ -7,14 +7,14 @@ import io.cyxcloud.ingest.crypto.KeyProvider;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyChoice;
 import io.cyxcloud.ingest.keys.KeyRing;
-import java.nio.charset.StandardCharsets;
+import io.cyxcloud.ingest.pack.EntryCipher;
 
 /**
  * Encrypts and decrypts bodies that are stored inline in the event log. An inline body is a single
- * segment whose associated data marks it as inline. Thread-safe.
+ * segment with the same ciphertext as a pack entry of its size. Thread-safe.
  */
 public final class InlineBodies {
-    private static final byte[] ASSOCIATED_DATA = "cyx-inline".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] ASSOCIATED_DATA = EntryCipher.associatedData();
 
     private final KeyRing ring;
     private final KeyProvider keys;

@@ -79,7 +79,9 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
 
     final List<PlacementEvent> placements = Collections.synchronizedList(new ArrayList<>());
     final AtomicInteger requests = new AtomicInteger();
+    final AtomicInteger locateCount = new AtomicInteger();
     volatile boolean logUnavailable;
+    volatile boolean mispredicts;
 
     /** The streamed uploads that have been neither finished nor aborted. */
     final Set<ShardUpload> openUploads = ConcurrentHashMap.newKeySet();
@@ -304,7 +306,13 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     }
 
     @Override
+    public List<NodeInfo> predict(ChunkId chunk, StorageClass storageClass) {
+        return mispredicts ? nodes.reversed() : choose(chunk, storageClass).nodes();
+    }
+
+    @Override
     public List<ChunkLocation> locate(StreamId stream, int firstChunk, int chunkCount) {
+        locateCount.incrementAndGet();
         List<ChunkLocation> found = new ArrayList<>();
         List<PlacementEvent> log = List.copyOf(placements);
         for (PlacementEvent event : log) {

@@ -3,6 +3,7 @@ package io.cyxcloud.s3;
 import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.api.StreamReader;
 import io.cyxcloud.ingest.api.StreamWriter;
+import io.cyxcloud.ingest.pack.PackedBodies;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.auth.core.AccessKeyLimiter;
 import io.cyxcloud.s3.auth.core.Credentials;
@@ -66,12 +67,13 @@ public final class S3Gateway implements AutoCloseable {
             StreamReader reader,
             InlineBodies inline,
             RequestListener listener) {
-        return start(config, credentials, metadata, writer, reader, inline, listener, null);
+        return start(config, credentials, metadata, writer, reader, inline, null, listener, null);
     }
 
     /**
-     * Starts a gateway that also serves the IAM API.
+     * Starts a gateway that also packs small bodies and serves the IAM API.
      *
+     * @param packs null to store small bodies as streams
      * @param directory null to disable the IAM API
      */
     public static S3Gateway start(
@@ -81,6 +83,7 @@ public final class S3Gateway implements AutoCloseable {
             StreamWriter writer,
             StreamReader reader,
             InlineBodies inline,
+            @Nullable PackedBodies packs,
             RequestListener listener,
             @Nullable IamDirectory directory) {
         Backend backend =
@@ -89,6 +92,7 @@ public final class S3Gateway implements AutoCloseable {
                         writer,
                         reader,
                         inline,
+                        packs,
                         config.inlineSizeBytesMax(),
                         config.regions(),
                         System::currentTimeMillis,

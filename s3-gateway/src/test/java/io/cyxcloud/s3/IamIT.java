@@ -100,6 +100,7 @@ class IamIT {
                         streams,
                         streams,
                         new InlineBodies(master),
+                        null,
                         RequestListener.none(),
                         new IamDirectory(placement.identities(), secrets, identities));
         root = iam(ROOT.accessKey(), ROOT.secretKey());

@@ -31,6 +31,19 @@ public record StreamOrigin(
         }
     }
 
+    /** Returns the origin of a stored version. */
+    public static StreamOrigin of(String bucket, String key, ObjectVersion version) {
+        return new StreamOrigin(
+                bucket,
+                key,
+                null,
+                0,
+                version.headers(),
+                version.userMetadata(),
+                version.tags(),
+                version.encryption());
+    }
+
     /** Returns the origin of a part, which inherits its attributes from the upload's template. */
     public static StreamOrigin ofPart(
             String bucket, String key, UploadId upload, int partNumber, ObjectTemplate template) {

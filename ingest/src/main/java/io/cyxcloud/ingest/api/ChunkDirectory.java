@@ -20,6 +20,15 @@ public interface ChunkDirectory {
     ChunkTarget choose(ChunkId chunk, StorageClass storageClass);
 
     /**
+     * Returns the nodes, by shard index, on which a chunk would be placed now, or an empty list if
+     * that is unknown. They store the chunk unless the cluster map has changed or a shard was
+     * redirected. Needs no query and does not block.
+     */
+    default List<NodeInfo> predict(ChunkId chunk, StorageClass storageClass) {
+        return List.of();
+    }
+
+    /**
      * Returns chunk locations in index order, omitting unknown chunks. Linearizable: includes every
      * chunk whose placement was acknowledged before the call.
      */

@@ -3,6 +3,7 @@ package io.cyxcloud.ingest.keys;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.object.EncryptedLabel;
+import io.cyxcloud.events.object.PackIndex;
 import io.cyxcloud.events.object.StreamLabel;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.crypto.EncryptedSegment;
@@ -11,13 +12,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Encrypts and decrypts stream labels. Labels always use the cluster's master key, so that streams
- * encrypted with a client's key can still be identified. Thread-safe.
+ * Encrypts and decrypts stream labels and pack indexes. They always use the cluster's master key,
+ * so that streams encrypted with a client's key can still be identified. Thread-safe.
  */
 public final class LabelCipher {
     private static final AvroCodec<EncryptedLabel> ENCRYPTED_LABELS =
             AvroCodec.forEvents(EncryptedLabel.class);
     private static final AvroCodec<StreamLabel> LABELS = AvroCodec.forEvents(StreamLabel.class);
+    private static final AvroCodec<PackIndex> INDEXES = AvroCodec.forEvents(PackIndex.class);
+    private static final String LABEL_PURPOSE = "cyx-label ";
+    private static final String INDEX_PURPOSE = "cyx-pack ";
 
     private final KeyProvider keys;
 
@@ -31,31 +35,51 @@ public final class LabelCipher {
      * @throws io.cyxcloud.ingest.error.IngestException {@code KEY}
      */
     public byte[] encrypt(StreamId stream, StreamLabel label) {
-        EncryptedSegment encrypted =
-                EncryptedSegment.encrypt(keys, associatedData(stream), LABELS.encode(label));
-        return ENCRYPTED_LABELS.encode(new EncryptedLabel(encrypted.key(), encrypted.ciphertext()));
+        return encrypt(LABEL_PURPOSE + stream, LABELS.encode(label));
     }
 
     /**
-     * Decrypts the output of {@link #encrypt} for this stream. Returns empty if the bytes are not
-     * such a label.
+     * Returns the encrypted index of a pack.
+     *
+     * @throws io.cyxcloud.ingest.error.IngestException {@code KEY}
+     */
+    public byte[] encrypt(StreamId pack, PackIndex index) {
+        return encrypt(INDEX_PURPOSE + pack, INDEXES.encode(index));
+    }
+
+    /**
+     * Decrypts the label of this stream. Returns empty if the bytes are not such a label.
      *
      * @throws io.cyxcloud.ingest.error.IngestException {@code KEY} if the label was encrypted with
      *     an unknown key
      */
     public Optional<StreamLabel> decrypt(StreamId stream, byte[] bytes) {
+        return decrypt(LABEL_PURPOSE + stream, bytes, LABELS);
+    }
+
+    /** Decrypts the index of this pack, as {@link #decrypt(StreamId, byte[])} does a label. */
+    public Optional<PackIndex> decryptIndex(StreamId pack, byte[] bytes) {
+        return decrypt(INDEX_PURPOSE + pack, bytes, INDEXES);
+    }
+
+    private byte[] encrypt(String associatedData, byte[] plain) {
+        EncryptedSegment encrypted = EncryptedSegment.encrypt(keys, ascii(associatedData), plain);
+        return ENCRYPTED_LABELS.encode(new EncryptedLabel(encrypted.key(), encrypted.ciphertext()));
+    }
+
+    private <T> Optional<T> decrypt(String associatedData, byte[] bytes, AvroCodec<T> codec) {
         try {
             EncryptedLabel encrypted = ENCRYPTED_LABELS.decode(bytes);
-            byte[] label =
+            byte[] plain =
                     new EncryptedSegment(encrypted.key(), encrypted.ciphertext())
-                            .decrypt(keys, associatedData(stream));
-            return label == null ? Optional.empty() : Optional.of(LABELS.decode(label));
+                            .decrypt(keys, ascii(associatedData));
+            return plain == null ? Optional.empty() : Optional.of(codec.decode(plain));
         } catch (UnreadableRecordException e) {
             return Optional.empty();
         }
     }
 
-    private static byte[] associatedData(StreamId stream) {
-        return ("cyx-label " + stream).getBytes(StandardCharsets.US_ASCII);
+    private static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
     }
 }

@@ -12,6 +12,7 @@ import io.cyxcloud.s3.body.Upload;
 import io.cyxcloud.s3.encryption.BodyEncryption;
 import io.cyxcloud.s3.object.CopySupport;
 import io.cyxcloud.s3.object.ObjectBodies;
+import io.cyxcloud.s3.object.StoredBody;
 import io.cyxcloud.s3.protocol.core.ByteRange;
 import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
 import io.cyxcloud.s3.protocol.core.CopySource;
@@ -56,7 +57,15 @@ public final class UploadPartCopy implements OperationHandler {
         }
         call.reserveQuota(0, length);
         Backend writing = key.backendForWrite(call, uploadId, number, template);
-        Stored stored = store(reading, writing, storageClass, algorithms, from, offset, length);
+        Stored stored =
+                store(
+                        reading,
+                        writing,
+                        storageClass,
+                        algorithms,
+                        StoredBody.of(source, found.row()),
+                        offset,
+                        length);
         long nowMs = call.backend().nowMs().getAsLong();
         String etag = stored.digests().md5();
         Parts.commit(
@@ -73,13 +82,13 @@ public final class UploadPartCopy implements OperationHandler {
             Backend writing,
             StorageClass storageClass,
             Set<ChecksumAlgorithm> algorithms,
-            ObjectVersion from,
+            StoredBody from,
             long offset,
             long length)
             throws IOException {
         return ObjectBodies.copy(
                 reading,
-                from.body(),
+                from,
                 offset,
                 length,
                 source -> {

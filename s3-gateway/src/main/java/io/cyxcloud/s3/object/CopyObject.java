@@ -85,7 +85,7 @@ public final class CopyObject implements OperationHandler {
                         reading,
                         key.backendForWrite(call, meta, extras.tags()),
                         call.inRegion(storageClass),
-                        from,
+                        StoredBody.of(source, found.row()),
                         CopySupport.algorithms(call, from.checksums().keySet()));
         ObjectVersion version =
                 version(call.backend(), storageClass, meta, from.sizeBytes(), stored);
@@ -118,13 +118,13 @@ public final class CopyObject implements OperationHandler {
             Backend reading,
             Backend writing,
             StorageClass storageClass,
-            ObjectVersion from,
+            StoredBody from,
             Set<ChecksumAlgorithm> algorithms)
             throws IOException {
-        long size = from.sizeBytes();
+        long size = from.row().version().sizeBytes();
         return ObjectBodies.copy(
                 reading,
-                from.body(),
+                from,
                 0,
                 size,
                 source -> {

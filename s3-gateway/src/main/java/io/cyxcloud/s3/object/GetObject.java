@@ -19,12 +19,6 @@ public final class GetObject implements OperationHandler {
                 response.status(),
                 response.headers(),
                 response.length(),
-                sink ->
-                        ObjectBodies.read(
-                                backend,
-                                response.body(),
-                                response.offset(),
-                                response.length(),
-                                sink));
+                sink -> response.body().read(backend, response.offset(), response.length(), sink));
     }
 }

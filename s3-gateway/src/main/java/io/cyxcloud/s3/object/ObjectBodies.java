@@ -3,24 +3,25 @@ package io.cyxcloud.s3.object;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamManifest;
-import io.cyxcloud.ingest.api.BodySink;
 import io.cyxcloud.ingest.api.BodySource;
 import io.cyxcloud.ingest.api.StreamWriter;
+import io.cyxcloud.ingest.pack.PackedBodies;
 import io.cyxcloud.s3.body.Pipe;
 import io.cyxcloud.s3.body.RequestBody;
 import io.cyxcloud.s3.request.Backend;
-import io.netty.buffer.Unpooled;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 
 /**
- * Stores and reads object data. Small bodies are stored inline in the event log, larger ones on
- * storage nodes.
+ * Stores and reads object data. The smallest bodies are stored inline in the event log, those up to
+ * 1 MiB in packs, and larger ones as streams of their own.
  */
 public final class ObjectBodies {
+    /** From about this size, the padding of a stream's shards is small enough without a pack. */
+    private static final int READ_AHEAD_BYTES = 256 << 10;
+
     private ObjectBodies() {}
 
     /** Consumes the source data of a copy. */
@@ -41,17 +42,14 @@ public final class ObjectBodies {
             return storeUnknownLength(backend, storageClass, body);
         }
         if (lengthBytes > inlineBytesMax(backend, storageClass)) {
-            return new ObjectBody.Streamed(
-                    List.of(storeStream(backend, storageClass, body, lengthBytes)));
+            return storeOnNodes(backend, storageClass, body, lengthBytes);
         }
         // reject inline bodies too if the class is not writable, so the outcome does not depend on
         // size
         backend.writer().requireWritable(storageClass);
         ByteBuffer small = ByteBuffer.allocate((int) lengthBytes);
-        while (small.hasRemaining()) {
-            if (body.read(small) < 0) {
-                throw new EOFException("the body is shorter than its declared length");
-            }
+        if (fill(small, body)) {
+            throw new EOFException("the body is shorter than its declared length");
         }
         return backend.inline().encrypt(small.array());
     }
@@ -64,20 +62,47 @@ public final class ObjectBodies {
         return storageClass.datacenters().isEmpty() ? backend.inlineSizeBytesMax() : 0;
     }
 
+    private static ObjectBody storeOnNodes(
+            Backend backend, StorageClass storageClass, BodySource body, long lengthBytes)
+            throws IOException {
+        PackedBodies packs = backend.packs();
+        if (packs != null && lengthBytes <= PackedBodies.SIZE_BYTES_MAX) {
+            backend.writer().requireWritable(storageClass); // before the body is read
+            ObjectBody packed = packs.tryStore(storageClass, body, (int) lengthBytes);
+            if (packed != null) {
+                return packed;
+            }
+        }
+        return new ObjectBody.Streamed(
+                List.of(storeStream(backend, storageClass, body, lengthBytes)));
+    }
+
+    /** Reads ahead, so that a short body is stored as if its length had been known. */
     private static ObjectBody storeUnknownLength(
             Backend backend, StorageClass storageClass, BodySource body) throws IOException {
         ByteBuffer first = ByteBuffer.allocate(inlineBytesMax(backend, storageClass) + 1);
-        while (first.hasRemaining()) {
-            if (body.read(first) < 0) {
-                backend.writer().requireWritable(storageClass);
-                byte[] all = Arrays.copyOf(first.array(), first.position());
-                return backend.inline().encrypt(all);
-            }
+        boolean ended = fill(first, body);
+        if (!ended && backend.packs() != null) {
+            first = ByteBuffer.allocate(READ_AHEAD_BYTES + 1).put(first.flip());
+            ended = fill(first, body);
         }
         first.flip();
+        if (ended) {
+            return store(backend, storageClass, new PrefixedSource(first, _ -> -1), first.limit());
+        }
         BodySource combined = new PrefixedSource(first, body);
         return new ObjectBody.Streamed(
                 List.of(storeStream(backend, storageClass, combined, StreamWriter.UNKNOWN_LENGTH)));
+    }
+
+    /** Reads until the buffer is full. Returns true if the body ended first. */
+    private static boolean fill(ByteBuffer buffer, BodySource body) throws IOException {
+        while (buffer.hasRemaining()) {
+            if (body.read(buffer) < 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Replays bytes that were already read, then continues with the rest of the body. */
@@ -109,27 +134,9 @@ public final class ObjectBodies {
         return backend.writer().write(backend.streamId(), storageClass, body, lengthBytes);
     }
 
-    /** Writes a range of a body to a sink. */
-    static void read(Backend backend, ObjectBody body, long offset, long length, BodySink sink)
-            throws IOException {
-        if (length == 0) {
-            return;
-        }
-        switch (body) {
-            case ObjectBody.Inline inline ->
-                    sink.write(
-                            Unpooled.wrappedBuffer(
-                                    backend.inline().decrypt(inline), (int) offset, (int) length));
-            case ObjectBody.Packed _ ->
-                    throw new IllegalStateException("cannot read a packed body");
-            case ObjectBody.Streamed streamed ->
-                    backend.reader().read(streamed.streams(), offset, length, sink);
-        }
-    }
-
     /** Reads a range on a separate thread while {@code store} consumes it. */
     public static <T> T copy(
-            Backend backend, ObjectBody body, long offset, long length, Store<T> store)
+            Backend backend, StoredBody body, long offset, long length, Store<T> store)
             throws IOException {
         Pipe pipe = new Pipe();
         Thread reading =
@@ -145,10 +152,10 @@ public final class ObjectBodies {
     }
 
     private static void feed(
-            Backend backend, ObjectBody body, long offset, long length, Pipe pipe) {
+            Backend backend, StoredBody body, long offset, long length, Pipe pipe) {
         Throwable failure = null;
         try {
-            read(backend, body, offset, length, pipe);
+            body.read(backend, offset, length, pipe);
         } catch (IOException | RuntimeException | Error e) {
             failure = e; // rethrown on the consuming side
         } finally {

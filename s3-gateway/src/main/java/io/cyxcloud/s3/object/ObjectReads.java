@@ -33,7 +33,7 @@ public final class ObjectReads {
     record ReadPlan(
             int status,
             Map<String, String> headers,
-            ObjectBody body,
+            StoredBody body,
             long offset,
             long length,
             BodyEncryption key) {}
@@ -42,7 +42,10 @@ public final class ObjectReads {
 
     /** Looks up and authorizes the request's object, as of a past time if requested. */
     public static VersionParameter.Found lookup(S3Call call) {
-        OptionalLong asOf = AsOf.of(call);
+        return lookup(call, AsOf.of(call));
+    }
+
+    private static VersionParameter.Found lookup(S3Call call, OptionalLong asOf) {
         VersionParameter.Found found =
                 asOf.isPresent()
                         ? VersionParameter.findAsOf(
@@ -70,7 +73,9 @@ public final class ObjectReads {
                     String.valueOf(call.headers().first(RequestedEncryption.METHOD)),
                     "The header is not supported for this operation");
         }
-        VersionParameter.Found found = lookup(call);
+        OptionalLong asOf = AsOf.of(call);
+        VersionParameter.Found found = lookup(call, asOf);
+        StoredBody body = new StoredBody(call.bucketName(), call.key(), found.row(), asOf);
         ObjectVersion version = found.row().version();
         if (call.query().has("partNumber")) {
             // S3 reports an invalid part number before a missing encryption key
@@ -93,7 +98,7 @@ public final class ObjectReads {
             throw S3Error.PRECONDITION_FAILED.failure();
         }
         if (outcome == Preconditions.Outcome.NOT_MODIFIED) {
-            return new ReadPlan(304, headers, version.body(), 0, 0, key);
+            return new ReadPlan(304, headers, body, 0, 0, key);
         }
         version.headers().forEach((name, value) -> headers.put(name, printable(value)));
         version.userMetadata()
@@ -104,7 +109,7 @@ public final class ObjectReads {
         headers.putAll(key.responseHeaders());
         addPermittedHeaders(call, found, headers);
         applyResponseOverrides(call, headers);
-        return ranged(call, version, headers, key);
+        return ranged(call, body, headers, key);
     }
 
     /** As in S3, each header is sent only if the caller may read that part of the object. */
@@ -129,7 +134,8 @@ public final class ObjectReads {
     }
 
     private static ReadPlan ranged(
-            S3Call call, ObjectVersion version, Map<String, String> headers, BodyEncryption key) {
+            S3Call call, StoredBody body, Map<String, String> headers, BodyEncryption key) {
+        ObjectVersion version = body.row().version();
         long size = version.sizeBytes();
         String range = call.headers().first("range");
         ByteRange chosen;
@@ -149,12 +155,7 @@ public final class ObjectReads {
             case ByteRange.Full _ -> {
                 checksums(call, version, headers);
                 yield new ReadPlan(
-                        call.query().has("partNumber") ? 206 : 200,
-                        headers,
-                        version.body(),
-                        0,
-                        size,
-                        key);
+                        call.query().has("partNumber") ? 206 : 200, headers, body, 0, size, key);
             }
             case ByteRange.Part part -> {
                 headers.put(
@@ -163,8 +164,7 @@ public final class ObjectReads {
                 if (call.query().has("partNumber")) {
                     checksums(call, version, headers);
                 }
-                yield new ReadPlan(
-                        206, headers, version.body(), part.first(), part.lengthBytes(), key);
+                yield new ReadPlan(206, headers, body, part.first(), part.lengthBytes(), key);
             }
             case ByteRange.Unsatisfiable _ ->
                     throw S3Error.INVALID_RANGE

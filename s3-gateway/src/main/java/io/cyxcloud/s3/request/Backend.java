@@ -9,18 +9,22 @@ import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.api.StreamReader;
 import io.cyxcloud.ingest.api.StreamWriter;
 import io.cyxcloud.ingest.keys.KeyChoice;
+import io.cyxcloud.ingest.pack.PackedBodies;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.acl.core.Ownership;
 import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.protocol.core.Regions;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The dependencies and settings that S3 operation handlers share. Thread-safe.
  *
+ * @param packs null if small bodies are stored as streams
  * @param inlineSizeBytesMax bodies up to this size are stored inline in the event log
  * @param regions the regions in which buckets can be created
  * @param nowMs supplies the current time in Unix ms
@@ -37,6 +41,7 @@ public record Backend(
         StreamWriter writer,
         StreamReader reader,
         InlineBodies inline,
+        @Nullable PackedBodies packs,
         int inlineSizeBytesMax,
         Regions regions,
         LongSupplier nowMs,
@@ -49,29 +54,46 @@ public record Backend(
         int bucketsPerUserMax) {
     /** Returns a copy that wraps data keys with the chosen key. */
     public Backend withKey(KeyChoice choice) {
-        return copyWith(metadata, writer.with(choice), reader.with(choice), inline.with(choice));
+        return copyWith(
+                metadata,
+                writer.with(choice),
+                reader.with(choice),
+                inline.with(choice),
+                packs == null ? null : packs.with(choice));
     }
 
     /** Returns a copy that labels new streams with their origin. */
     public Backend withOrigin(StreamOrigin origin) {
-        return copyWith(metadata, writer.withOrigin(origin), reader, inline);
+        return copyWith(
+                metadata,
+                writer.withOrigin(origin),
+                reader,
+                inline,
+                packs == null ? null : packs.withOrigin(origin));
     }
 
     /** Returns a copy that allows stale metadata reads. */
     public Backend staleOk() {
-        return copyWith(metadata.staleOk(), writer, reader.staleOk(), inline);
+        return copyWith(
+                metadata.staleOk(),
+                writer,
+                reader.staleOk(),
+                inline,
+                packs == null ? null : packs.staleOk());
     }
 
     private Backend copyWith(
             Metadata otherMetadata,
             StreamWriter otherWriter,
             StreamReader otherReader,
-            InlineBodies otherInline) {
+            InlineBodies otherInline,
+            @Nullable PackedBodies otherPacks) {
         return new Backend(
                 otherMetadata,
                 otherWriter,
                 otherReader,
                 otherInline,
+                otherPacks,
                 inlineSizeBytesMax,
                 regions,
                 nowMs,
@@ -82,6 +104,11 @@ public record Backend(
                 lifecycleDayMs,
                 notificationTargets,
                 bucketsPerUserMax);
+    }
+
+    /** Returns the packed bodies of a gateway that must have them, because it found one. */
+    public PackedBodies requirePacks() {
+        return Objects.requireNonNull(packs, "this gateway was started without packs");
     }
 
     /** Returns this endpoint's region. */

@@ -78,7 +78,11 @@ public final class DisasterDrill {
             int objectCount,
             Consumer<String> progress) {
         this.data = scratch.resolve("data");
-        this.settings = settings.copy().set("dev.dataDir", data.toString(), "drill");
+        // The packer would change the metadata between the export and the comparison.
+        this.settings =
+                settings.copy()
+                        .set("dev.dataDir", data.toString(), "drill")
+                        .set("ingest.packAfter", "1d", "drill");
         this.scratch = scratch;
         this.archive = archive;
         this.objectCount = objectCount;
@@ -163,7 +167,8 @@ public final class DisasterDrill {
     private DrillReport.Salvaged salvage(Baseline before) throws IOException, InterruptedException {
         Path directory = scratch.resolve("salvaged");
         KeyRing keys = FileKeyProvider.open(DevDirectory.keyFile(data));
-        try (Salvage salvage = new Salvage(List.of(data.resolve("nodes")), keys, progress)) {
+        try (Salvage salvage =
+                new Salvage(List.of(data.resolve("nodes")), keys, List.of(), progress)) {
             var _ =
                     salvage.run(
                             new Selection(Set.of(BUCKET), false), new DirectoryTarget(directory));

@@ -2,6 +2,7 @@ package io.cyxcloud.cli.recovery;
 
 import io.cyxcloud.cli.options.EndpointOptions;
 import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.ClientKey;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.server.error.OperatorException;
@@ -13,9 +14,13 @@ import io.cyxcloud.tools.salvage.Salvage.Selection;
 import io.cyxcloud.tools.salvage.SalvageReport;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -38,7 +43,7 @@ import picocli.CommandLine.Spec;
             "The nodes must be stopped, and all their data directories must be accessible on this"
                     + " machine. Objects are recovered with their metadata and tags. The result may"
                     + " include deleted objects and incomplete uploads. Objects up to"
-                    + " ingest.inlineSizeMax are stored only in the log and are recovered from the"
+                    + " ingest.inlineSizeMax that were not yet packed are recovered from the"
                     + " newest log copy on a node (node.logCopyMax).",
             "Examples:",
             "  cyxcloud salvage data/nodes --to restored",
@@ -47,6 +52,8 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class SalvageCommand implements Callable<Integer> {
+    private static final int CUSTOMER_KEY_FILE_BYTES_MAX = 256;
+
     @Parameters(
             paramLabel = "DIR",
             arity = "1..*",
@@ -74,6 +81,14 @@ public final class SalvageCommand implements Callable<Integer> {
     private @Nullable Path passphrase;
 
     @Option(
+            names = "--customer-key",
+            paramLabel = "FILE",
+            description =
+                    "File with an SSE-C key, as 32 bytes or in Base64. Its objects are recovered"
+                            + " without SSE-C. May be repeated.")
+    private List<Path> customerKeyFiles = new ArrayList<>();
+
+    @Option(
             names = "--bucket",
             paramLabel = "NAME",
             description = "Recover only this bucket. May be repeated.")
@@ -94,7 +109,7 @@ public final class SalvageCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         PrintWriter err = spec.commandLine().getErr();
-        try (Salvage salvage = new Salvage(directories, keys(), err::println)) {
+        try (Salvage salvage = new Salvage(directories, keys(), customerKeys(), err::println)) {
             SalvageReport report = run(salvage);
             PrintWriter out = spec.commandLine().getOut();
             out.println(json ? EventJson.render(report).toString() : text(report));
@@ -124,6 +139,28 @@ public final class SalvageCommand implements Callable<Integer> {
         } catch (IngestException e) {
             throw new OperatorException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private List<ClientKey> customerKeys() throws IOException {
+        List<ClientKey> keys = new ArrayList<>();
+        for (Path file : customerKeyFiles) {
+            if (!Files.isReadable(file)) {
+                throw new OperatorException("--customer-key: cannot read " + file);
+            }
+            try (InputStream in = Files.newInputStream(file)) {
+                byte[] key = in.readNBytes(CUSTOMER_KEY_FILE_BYTES_MAX);
+                if (key.length != ClientKey.KEY_BYTES) {
+                    key =
+                            Base64.getDecoder()
+                                    .decode(new String(key, StandardCharsets.US_ASCII).strip());
+                }
+                keys.add(new ClientKey(key));
+            } catch (IllegalArgumentException e) {
+                throw new OperatorException(
+                        file + " is not an SSE-C key: expected 32 bytes, raw or in Base64", e);
+            }
+        }
+        return keys;
     }
 
     private static String text(SalvageReport report) {

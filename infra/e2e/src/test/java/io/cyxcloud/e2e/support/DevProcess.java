@@ -34,6 +34,7 @@ public final class DevProcess implements AutoCloseable {
                     "placement.port=0",
                     "dev.nodePort=0",
                     "dev.console=false",
+                    "ingest.packAfter=1d",
                     "dev.javaFlags=-XX:TieredStopAtLevel=1");
 
     private final Process process;

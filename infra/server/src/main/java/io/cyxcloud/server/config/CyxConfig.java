@@ -396,9 +396,15 @@ public record CyxConfig(
                     ByteSize bandwidth,
             @Doc("response time of a node; sets an upload's bytes in flight") @Default("4ms")
                     Duration latency,
-            @Doc("objects up to this size are stored inline in the log instead of in shards")
+            @Doc("objects up to this size are stored in the log until they are packed")
                     @Default("16KiB")
                     ByteSize inlineSizeMax,
+            @Doc("age at which inline objects are moved into packs and small packs are merged")
+                    @Default("1m")
+                    Duration packAfter,
+            @Doc("how often the background packer looks for objects and packs to rewrite")
+                    @Default("15s")
+                    Duration packEvery,
             @Doc(
                             "maximum bytes of request bodies buffered per process; writers wait"
                                     + " beyond this limit")

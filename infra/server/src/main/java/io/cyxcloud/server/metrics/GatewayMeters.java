@@ -4,6 +4,7 @@ import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.ingest.DataPath;
 import io.cyxcloud.s3.S3Gateway;
 import io.cyxcloud.s3.logging.AccessLog;
+import io.cyxcloud.s3.packing.PackerCounts;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.request.RequestListener;
 import io.micrometer.core.instrument.Counter;
@@ -51,6 +52,13 @@ public final class GatewayMeters implements RequestListener {
     /** Registers the gauge of free chunk buffer memory. */
     public static void watch(MeterGroup group, DataPath path) {
         group.gauge(Metric.S3_MEMORY_FREE_BYTES, path::freeBytes);
+    }
+
+    /** Registers the counters of the background packer. */
+    public static void watch(MeterGroup group, PackerCounts counts) {
+        group.functionCounter(Metric.PACKER_VERSIONS, counts.versions()::sum);
+        group.functionCounter(Metric.PACKER_WRITTEN_BYTES, counts.bytes()::sum);
+        group.functionCounter(Metric.PACKER_FAILURES, counts.failures()::sum);
     }
 
     @Override

@@ -29,6 +29,14 @@ public enum Metric {
             Type.GAUGE,
             "",
             "Unused part of ingest.bytesInFlightMax; at 0, requests are rejected with SlowDown"),
+    PACKER_VERSIONS(
+            Type.COUNTER, "", "Object versions that the background packer moved into new packs"),
+    PACKER_WRITTEN_BYTES(
+            Type.COUNTER,
+            "",
+            "Bytes of the packs that the background packer wrote, without parity"),
+    PACKER_FAILURES(
+            Type.COUNTER, "", "Reads, writes and passes of the background packer that failed"),
     CLUSTER_STATE(
             Type.GAUGE,
             "",

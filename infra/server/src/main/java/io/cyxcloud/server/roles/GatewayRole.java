@@ -23,6 +23,9 @@ import io.cyxcloud.s3.identity.UserCredentials;
 import io.cyxcloud.s3.inventory.InventoryDelivery;
 import io.cyxcloud.s3.logging.AccessLog;
 import io.cyxcloud.s3.logging.LogDelivery;
+import io.cyxcloud.s3.packing.BackgroundPacker;
+import io.cyxcloud.s3.packing.PackerConfig;
+import io.cyxcloud.s3.packing.PackerCounts;
 import io.cyxcloud.s3.protocol.core.Addressing;
 import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.request.RequestListener;
@@ -65,19 +68,23 @@ final class GatewayRole {
 
     private static final Duration IDENTITIES_DEADLINE = Duration.ofSeconds(10);
 
+    private record Listening(S3Gateway gateway, DataPath path) {}
+
     private GatewayRole() {}
 
     static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
         KernelWarmup.start();
+        PackerConfig packer = packer(config);
         CloseableStack parts = new CloseableStack();
         try {
-            S3Gateway listening =
-                    listen(
+            Listening started =
+                    open(
                             config,
                             RootCredentials.read(config.gateway().credentials()),
                             KeySection.open(config.ingest()),
                             context,
                             parts);
+            S3Gateway listening = started.gateway();
             if (config.gateway().accessLog()) {
                 parts.add(
                         new LogDelivery(
@@ -88,6 +95,11 @@ final class GatewayRole {
             parts.add(new InventoryDelivery(context.kafka(), listening.inventoryObjects()));
             awaitKernels();
             Metadata metadata = context.metadata(config);
+            PackerCounts packed = new PackerCounts();
+            GatewayMeters.watch(parts.add(context.meters()), packed);
+            parts.add(
+                    new BackgroundPacker(
+                            context.kafka(), packer, metadata, started.path().packs(), packed));
             parts.add(
                     context.healthChecks()
                             .register(
@@ -109,6 +121,16 @@ final class GatewayRole {
      * @param parts collects the resources to close, even if this method fails
      */
     static S3Gateway listen(
+            CyxConfig config,
+            RootCredentials root,
+            KeyRing keys,
+            ProcessContext context,
+            CloseableStack parts)
+            throws IOException {
+        return open(config, root, keys, context, parts).gateway();
+    }
+
+    private static Listening open(
             CyxConfig config,
             RootCredentials root,
             KeyRing keys,
@@ -155,12 +177,13 @@ final class GatewayRole {
                                 path.writer(),
                                 path.reader(),
                                 path.inlineBodies(),
+                                path.packedBodies(),
                                 listener,
                                 new IamDirectory(
                                         identities, secrets, webIdentities(config.gateway()))));
         GatewayMeters.watch(parts.add(context.meters()), listening);
         GatewayMeters.watch(parts.add(context.meters()), path);
-        return listening;
+        return new Listening(listening, path);
     }
 
     /** Adds the request id to the MDC of the request's thread when logs are JSON. */
@@ -260,7 +283,7 @@ final class GatewayRole {
         return new GatewayConfig(
                 defaults.host(),
                 defaults.port(),
-                new Regions(config.gateway().region(), RegionSection.datacenters(config.cluster())),
+                regions(config),
                 new Addressing(config.gateway().domains(), config.gateway().websiteDomains()),
                 defaults.root(),
                 ownership(config.gateway().ownership()),
@@ -279,6 +302,21 @@ final class GatewayRole {
                 config.placement().lifecycleDay().toMillis(),
                 NotificationsRole.targets(config.notifications()).keySet(),
                 config.gateway().bucketsPerUserMax());
+    }
+
+    private static Regions regions(CyxConfig config) {
+        return new Regions(config.gateway().region(), RegionSection.datacenters(config.cluster()));
+    }
+
+    private static PackerConfig packer(CyxConfig config) {
+        CyxConfig.Ingest ingest = config.ingest();
+        Regions regions = regions(config);
+        int packBytes = PackerConfig.packBytes(ingest.bytesInFlightMax().bytes());
+        try {
+            return new PackerConfig(ingest.packAfter(), ingest.packEvery(), packBytes, regions);
+        } catch (IllegalArgumentException e) {
+            throw new OperatorException("ingest: " + e.getMessage(), e);
+        }
     }
 
     private static WebIdentities webIdentities(CyxConfig.Gateway config) {

@@ -54,6 +54,13 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
     }
 
     @Override
+    public List<NodeInfo> predict(ChunkId chunk, StorageClass storageClass) {
+        return cluster.choose(chunk, storageClass) instanceof PlacementChoice.Chosen chosen
+                ? chosen.nodes()
+                : List.of();
+    }
+
+    @Override
     public List<ChunkLocation> locate(StreamId stream, int firstChunk, int chunkCount) {
         List<ChunkLocation> found = new ArrayList<>(chunkCount);
         for (int requested = 0; requested < chunkCount; requested += CHUNKS_PER_QUERY_MAX) {

@@ -8,6 +8,7 @@ import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
 import io.cyxcloud.server.logcopy.Archive;
 import io.cyxcloud.server.logcopy.ManifestChain;
@@ -60,6 +61,11 @@ final class LoggedObjects implements AutoCloseable {
 
     List<FoundVersion> versions() {
         return objects.versions();
+    }
+
+    /** See {@link InlineObjectFold#covers}. */
+    boolean contains(WrappedKey key) {
+        return objects.covers(key);
     }
 
     /** Returns the inline body with its spilled bytes restored. */

@@ -14,13 +14,17 @@ import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.api.IngestConfig;
 import io.cyxcloud.ingest.api.StreamReader;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.ClientKey;
 import io.cyxcloud.ingest.keys.KeyChoice;
 import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.ingest.pack.PackedBodies;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.tools.salvage.StreamLabelScanner.Coding;
 import io.cyxcloud.tools.salvage.core.FoundObject;
 import io.cyxcloud.tools.salvage.core.FoundStream;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
+import io.cyxcloud.tools.salvage.core.PackedVersions;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -51,9 +55,11 @@ public final class Salvage implements AutoCloseable {
     private final InlineBodies inlineBodies;
     private final List<Coding> codings = new ArrayList<>();
     private final Consumer<String> progress;
+    private final List<ClientKey> customerKeys;
     private final LongAdder versions = new LongAdder();
     private final LongAdder bytes = new LongAdder();
     private final LongAdder failed = new LongAdder();
+    private PackedVersions packed = new PackedVersions();
 
     /**
      * Selects the objects to restore.
@@ -70,11 +76,17 @@ public final class Salvage implements AutoCloseable {
     /**
      * Opens all disks under the given directories.
      *
+     * @param customerKeys the keys to try for SSE-C objects
      * @param progress receives progress lines
      */
-    public Salvage(List<Path> directories, KeyRing keys, Consumer<String> progress)
+    public Salvage(
+            List<Path> directories,
+            KeyRing keys,
+            List<ClientKey> customerKeys,
+            Consumer<String> progress)
             throws IOException {
         this.disks = OfflineDisks.open(directories, progress);
+        this.customerKeys = List.copyOf(customerKeys);
         this.progress = progress;
         for (StorageClass storageClass : StorageClass.ALL) {
             ChunkDirectory directory = disks.directory(storageClass);
@@ -94,10 +106,16 @@ public final class Salvage implements AutoCloseable {
         Optional<LoggedObjects> logged = LogCopies.read(disks.directories(), progress);
         try {
             List<FoundVersion> small = logged.map(LoggedObjects::versions).orElse(List.of());
-            List<FoundObject> objects = select(selection, FoundObject.of(streams, small));
+            packed = scanner.packed();
+            List<FoundVersion> inPacks =
+                    packed.versions(key -> logged.isPresent() && logged.get().contains(key));
+            List<FoundVersion> others = new ArrayList<>(small);
+            others.addAll(inPacks);
+            List<FoundObject> objects = select(selection, FoundObject.of(streams, others));
             progress.accept(
-                    "found %,d objects in %,d streams and %,d bodies in the log"
-                            .formatted(objects.size(), streams.size(), small.size()));
+                    "found %,d objects in %,d streams, %,d pack entries and %,d bodies in the log"
+                            .formatted(
+                                    objects.size(), streams.size(), inPacks.size(), small.size()));
             target.begin(new TreeSet<>(objects.stream().map(FoundObject::bucket).toList()));
             restore(objects, logged.orElse(null), target);
             return new SalvageReport(
@@ -142,7 +160,7 @@ public final class Salvage implements AutoCloseable {
         try {
             switch (version.body()) {
                 case Streamed(List<StreamManifest> streams) -> write(version, streams, file);
-                case Packed _ -> throw new IllegalStateException("cannot read a packed body");
+                case Packed body -> write(version, body, file);
                 case Inline body ->
                         Files.write(
                                 file,
@@ -163,11 +181,32 @@ public final class Salvage implements AutoCloseable {
 
     private void write(FoundVersion version, List<StreamManifest> streams, Path file)
             throws IOException {
-        StreamReader reader = reader(version);
+        StreamReader reader = path(version.storageClass()).reader().with(key(version));
         try (FileChannel out =
                 FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             reader.read(streams, 0, version.sizeBytes(), part -> append(part, out));
         }
+    }
+
+    /** Tries every copy of the entry, since a pack that was being deleted may be incomplete. */
+    private void write(FoundVersion version, Packed body, Path file) throws IOException {
+        IngestException failure = null;
+        for (Packed copy : packed.copiesOf(body)) {
+            PackedBodies bodies =
+                    path(copy.shape().storageClass()).packedBodies().with(key(version));
+            try (FileChannel out =
+                    FileChannel.open(
+                            file,
+                            StandardOpenOption.CREATE,
+                            StandardOpenOption.TRUNCATE_EXISTING,
+                            StandardOpenOption.WRITE)) {
+                bodies.read(copy, 0, copy.lengthBytes(), part -> append(part, out));
+                return;
+            } catch (IngestException e) {
+                failure = e;
+            }
+        }
+        throw requireNonNull(failure);
     }
 
     private static void append(ByteBuf part, FileChannel out) throws IOException {
@@ -180,24 +219,30 @@ public final class Salvage implements AutoCloseable {
         }
     }
 
-    private StreamReader reader(FoundVersion version) {
+    private DataPath path(String storageClass) {
         return codings.stream()
-                .filter(code -> code.storageClass().name().equals(version.storageClass()))
+                .filter(code -> code.storageClass().name().equals(storageClass))
                 .findFirst()
                 .orElseThrow()
-                .path()
-                .reader()
-                .with(key(version));
+                .path();
     }
 
-    private static KeyChoice key(FoundVersion version) {
+    private KeyChoice key(FoundVersion version) {
         return switch (version.origin().encryption()) {
             case null -> KeyChoice.DEFAULT;
             case Encryption.KmsEncryption named -> KeyChoice.named(named.name(), named.context());
-            case Encryption.CustomerKeyEncryption _ ->
-                    throw new IllegalStateException(
-                            "it is encrypted with a customer-provided key (SSE-C)");
+            case Encryption.CustomerKeyEncryption fingerprint -> customerKey(fingerprint);
         };
+    }
+
+    private KeyChoice customerKey(Encryption.CustomerKeyEncryption fingerprint) {
+        for (ClientKey key : customerKeys) {
+            if (key.matches(fingerprint)) {
+                return _ -> key;
+            }
+        }
+        throw new IllegalStateException(
+                "it is encrypted with a customer-provided key (SSE-C). Use --customer-key.");
     }
 
     private void delete(Path file) {

@@ -8,7 +8,8 @@ package io.cyxcloud.tools.salvage;
  *     another key file
  * @param incompleteCount truncated streams, from interrupted writes or lost final chunks
  * @param loggedCount inline versions found in a copy of the log
- * @param objectCount objects assembled from the inline versions and the remaining streams
+ * @param objectCount objects assembled from the inline versions, the packs and the remaining
+ *     streams
  * @param versionCount versions restored
  * @param byteCount bytes restored
  * @param failedCount versions that could not be restored; each was reported

@@ -1,13 +1,19 @@
 package io.cyxcloud.tools.salvage;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.PackIndex;
+import io.cyxcloud.events.object.PackLabel;
+import io.cyxcloud.events.object.PackShape;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.DataPath;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.pack.PackStore;
 import io.cyxcloud.ingest.read.LabelReader.LabelledChunk;
 import io.cyxcloud.tools.salvage.core.FoundStream;
+import io.cyxcloud.tools.salvage.core.PackedVersions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,8 +22,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the label of every stream on the disks. Only the label records a stream's erasure code, so
- * the scanner tries every code. Uses about 1 KiB of memory per stream found. Not thread-safe.
+ * Reads the label of every stream and the index of every pack on the disks. Only the label records
+ * a stream's erasure code, so the scanner tries every code. Uses about 1 KiB of memory per object
+ * found. Not thread-safe.
  */
 final class StreamLabelScanner {
     /** A storage class and a data path that decodes its chunks. */
@@ -27,6 +34,7 @@ final class StreamLabelScanner {
     private final List<Coding> codings;
     private final Consumer<String> progress;
     private final List<FoundStream> found = new ArrayList<>();
+    private final PackedVersions packed = new PackedVersions();
     private long streamCount;
     private long unlabelledCount;
     private long incompleteCount;
@@ -47,6 +55,11 @@ final class StreamLabelScanner {
             stream = disks.nextStream(stream);
         }
         return List.copyOf(found);
+    }
+
+    /** Returns the entries of the packs that {@link #run} found. */
+    PackedVersions packed() {
+        return packed;
     }
 
     long streamCount() {
@@ -76,7 +89,39 @@ final class StreamLabelScanner {
             }
             return;
         }
+        for (Coding coding : codings) {
+            if (end == 0 && inspectPack(coding, stream)) {
+                return;
+            }
+        }
         unlabelledCount++;
+    }
+
+    /** Reads the stream as a pack with the given code. Returns false if that yields no index. */
+    private boolean inspectPack(Coding coding, StreamId stream) throws IOException {
+        ChunkLocation location = coding.directory().locate(stream, 0, 1).getFirst();
+        PackIndex index;
+        try {
+            index = coding.path().packs().index(location).orElse(null);
+        } catch (IngestException e) {
+            report(stream, e);
+            return false;
+        }
+        if (index == null) {
+            return false;
+        }
+        List<PackLabel> labels = index.labels();
+        PackShape shape =
+                new PackShape(
+                        index.storageClass(),
+                        List.of(),
+                        location.scheme(),
+                        location.shardSizeBytes() * location.scheme().dataShards(),
+                        labels.size());
+        for (ObjectBody.Packed body : PackStore.bodies(stream, labels, shape, 0)) {
+            packed.add(index.storageClass(), labels.get(body.index()), body);
+        }
+        return true;
     }
 
     /** Reads the chunk's label assuming the given code. Returns null if that yields no label. */
@@ -86,15 +131,19 @@ final class StreamLabelScanner {
         try {
             return coding.path().labels().read(location).orElse(null);
         } catch (IngestException e) {
-            if (e.kind() != IngestException.Kind.UNREADABLE && !keyErrorReported) {
-                keyErrorReported = true;
-                progress.accept(
-                        "cannot read stream "
-                                + stream
-                                + " (others may be affected too): "
-                                + e.getMessage());
-            }
+            report(stream, e);
             return null;
+        }
+    }
+
+    private void report(StreamId stream, IngestException e) {
+        if (e.kind() != IngestException.Kind.UNREADABLE && !keyErrorReported) {
+            keyErrorReported = true;
+            progress.accept(
+                    "cannot read stream "
+                            + stream
+                            + " (others may be affected too): "
+                            + e.getMessage());
         }
     }
 }

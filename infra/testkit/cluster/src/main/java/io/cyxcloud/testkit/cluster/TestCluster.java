@@ -73,6 +73,9 @@ public final class TestCluster implements AutoCloseable {
                                 // to pay off.
                                 "dev.javaFlags=-XX:TieredStopAtLevel=1",
                                 "dev.nodeCapacity=4GiB",
+                                // Bodies stay where a test put them, unless it deletes from a pack.
+                                "ingest.packAfter=1d",
+                                "ingest.packEvery=2s",
                                 "ingest.bytesInFlightMax=64MiB"));
         flags.addAll(List.of(settings));
         DevCluster cluster = DevCluster.prepare(new ConfigLoader().flags(flags), LOG::warn);

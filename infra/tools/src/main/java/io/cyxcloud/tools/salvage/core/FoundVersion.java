@@ -8,7 +8,7 @@ import java.util.List;
  * An object version reconstructed from stream labels or from the log.
  *
  * @param origin the object that its first stream was written for
- * @param body one stream per part, or an inline body without its bytes
+ * @param body one stream per part, a pack entry, or an inline body without its bytes
  * @param timestampMs when its last stream was started, in Unix ms
  */
 public record FoundVersion(

@@ -3,6 +3,7 @@ package io.cyxcloud.tools.salvage.core;
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
@@ -25,12 +26,16 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.object.core.ObjectFold;
 import io.cyxcloud.placement.object.core.ObjectState;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Folds object events to find the versions that are stored inline in the log. Versions stored on
@@ -41,6 +46,7 @@ public final class InlineObjectFold {
 
     private final Map<BucketId, String> buckets = new HashMap<>();
     private final Map<Name, ObjectState> objects = new HashMap<>();
+    private final Set<Bytes> inlineKeys = new HashSet<>();
 
     public void apply(BucketEvent event) {
         if (event instanceof BucketCreated created) {
@@ -51,8 +57,14 @@ public final class InlineObjectFold {
     /** Applies an event. The events of a key must arrive in log order. */
     public void apply(ObjectEvent event) {
         switch (event) {
-            case ObjectCommitted committed ->
-                    fold(committed.key(), withoutStreamedDetails(committed));
+            case ObjectCommitted committed -> {
+                switch (committed.version().body()) {
+                    case Inline inline -> inlineKeys.add(inline.key().wrapped());
+                    case Packed restored -> inlineKeys.remove(restored.key().wrapped());
+                    case Streamed _ -> {}
+                }
+                fold(committed.key(), withoutStreamedDetails(committed));
+            }
             case DeleteMarkerCreated created -> fold(created.key(), created);
             case ObjectDeleted deleted -> fold(deleted.key(), deleted);
             case ObjectTagged tagged -> fold(tagged.key(), tagged);
@@ -61,6 +73,14 @@ public final class InlineObjectFold {
             case UploadStarted _, PartCommitted _, UploadCompleted _, UploadAborted _ -> {}
             case BucketFenced _, BucketUnfenced _, BucketRulesApplied _ -> {}
         }
+    }
+
+    /**
+     * Returns whether the body with this data key was last committed inline. If so, {@link
+     * #versions} includes it unless it was deleted, and its copies in packs add nothing.
+     */
+    public boolean covers(WrappedKey key) {
+        return inlineKeys.contains(key.wrapped());
     }
 
     private void fold(String key, ObjectEvent event) {
@@ -120,16 +140,7 @@ public final class InlineObjectFold {
     }
 
     private static FoundVersion found(String bucket, String key, ObjectVersion version, long atMs) {
-        StreamOrigin origin =
-                new StreamOrigin(
-                        bucket,
-                        key,
-                        null,
-                        0,
-                        version.headers(),
-                        version.userMetadata(),
-                        version.tags(),
-                        version.encryption());
+        StreamOrigin origin = StreamOrigin.of(bucket, key, version);
         return new FoundVersion(origin, version.storageClass(), version.body(), atMs);
     }
 }

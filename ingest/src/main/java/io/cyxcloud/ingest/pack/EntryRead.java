@@ -1,0 +1,100 @@
+package io.cyxcloud.ingest.pack;
+
+import static io.cyxcloud.ingest.core.ChunkPlan.SEGMENT_BYTES;
+
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.ingest.api.BodySink;
+import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.crypto.DataKey;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.read.ChunkPieces;
+import io.cyxcloud.ingest.read.ChunkReader;
+import io.cyxcloud.ingest.shards.ByteBudget;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One read of a packed body. It tries the expected nodes first, and looks up the pack's location
+ * only if they fail or are slow. Not thread-safe.
+ */
+final class EntryRead implements ChunkReader.Verifier<ByteBuf> {
+    /** The most plaintext that a slow client holds outside the memory budget, as for streams. */
+    private static final int SLICE_BYTES = 4 * SEGMENT_BYTES;
+
+    private final PackDependencies parts;
+    private final ChunkDirectory directory;
+    private final ObjectBody.Packed body;
+    private final ChunkId chunk;
+    private final EntryCipher cipher;
+    private @Nullable ChunkLocation location;
+    private int from;
+    private int to;
+
+    EntryRead(
+            PackDependencies parts, ChunkDirectory directory, ObjectBody.Packed body, DataKey key) {
+        this.parts = parts;
+        this.directory = directory;
+        this.body = body;
+        this.chunk = new ChunkId(body.pack(), 0);
+        this.cipher = new EntryCipher(key, body.key(), Math.toIntExact(body.lengthBytes()));
+    }
+
+    /** Writes plaintext bytes {@code start} to {@code end} (exclusive) to the sink. */
+    void run(int start, int end, BodySink sink) throws IOException {
+        try (ByteBudget.Lease spare =
+                end - start > SLICE_BYTES
+                        ? parts.workspace().budget().tryAcquireSpare(end - start)
+                        : null) {
+            boolean atOnce = spare != null || end - start <= SLICE_BYTES;
+            for (from = start; from < end; from = to) {
+                to = atOnce ? end : Math.min(end, from - from % SEGMENT_BYTES + SLICE_BYTES);
+                sink.write(fetch());
+            }
+        }
+    }
+
+    private ByteBuf fetch() throws IOException {
+        int offset = body.offsetBytes() + EntryCipher.segmentOffset(from);
+        int length = cipher.encryptedBytes(from, to);
+        if (location == null) {
+            int dataShards = body.shape().scheme().dataShards();
+            int shardBytes = body.shape().shardSizeBytes();
+            List<NodeInfo> nodes = parts.nodes().expected(chunk, body.shape());
+            ByteBuf plain =
+                    nodes.size() == dataShards
+                            ? parts.reader().tryRead(chunk, nodes, shardBytes, offset, length, this)
+                            : null;
+            if (plain != null) {
+                return plain;
+            }
+            location = locate();
+        }
+        return parts.reader().read(location, offset, length, this);
+    }
+
+    private ChunkLocation locate() {
+        List<ChunkLocation> found = directory.locate(body.pack(), 0, 1);
+        if (found.isEmpty()) {
+            throw new IngestException(
+                    IngestException.Kind.UNREADABLE,
+                    "pack " + body.pack() + " has no placement in the event log");
+        }
+        parts.nodes().record(found.getFirst());
+        return found.getFirst();
+    }
+
+    @Override
+    public @Nullable ByteBuf verify(ChunkPieces bytes) {
+        ByteBuf plain = parts.workspace().buffer(to - from);
+        try {
+            return cipher.decrypt(bytes, from, to, plain) ? plain.retain() : null;
+        } finally {
+            plain.release();
+        }
+    }
+}

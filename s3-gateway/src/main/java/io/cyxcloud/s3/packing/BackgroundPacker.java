@@ -1,0 +1,168 @@
+package io.cyxcloud.s3.packing;
+
+import io.cyxcloud.events.bucket.BucketEvent;
+import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
+import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
+import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.log.ConsumerLoop;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.ingest.pack.PackStore;
+import io.cyxcloud.placement.api.Metadata;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link PackingPass} periodically. Only the gateway that is assigned the partition of
+ * {@code cyx.bucket-events} does so; it reads the topic from the beginning to learn the bucket
+ * names that labels need. A pass runs on a separate thread, so that polling continues.
+ */
+public final class BackgroundPacker implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BackgroundPacker.class);
+    private static final String GROUP = "cyx-packer";
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+    private static final int BACKOFF_FACTOR_MAX = 16;
+    private static final int UNREADABLE_RETRY_PASSES = 40;
+
+    private final PackerConfig config;
+    private final Metadata metadata;
+    private final PackStore store;
+    private final PackerCounts counts;
+    private final RecordDecoder<BucketEvent> decoder = RecordDecoder.lenient(Topics.BUCKET_EVENTS);
+    private final ConsumerLoop loop;
+    private volatile @Nullable Thread worker;
+    private volatile boolean closed;
+
+    /** Starts the polling thread. Does not own the metadata client or the store. */
+    public BackgroundPacker(
+            KafkaAccess kafka,
+            PackerConfig config,
+            Metadata metadata,
+            PackStore store,
+            PackerCounts counts) {
+        this.config = config;
+        this.metadata = metadata;
+        this.store = store;
+        this.counts = counts;
+        this.loop =
+                new ConsumerLoop(
+                        "packer",
+                        List.of(Topics.BUCKET_EVENTS),
+                        () -> kafka.groupConsumer(GROUP, Map.of()),
+                        Election::new);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        loop.close();
+        Thread last = worker;
+        try {
+            if (last != null && !last.join(STOP_TIMEOUT)) {
+                LOG.warn("the packer did not stop within the shutdown timeout");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Follows the buckets, and keeps a worker running while this gateway has the partition. */
+    private final class Election implements ConsumerLoop.Handler {
+        private final Consumer<?, ?> consumer;
+        private Map<BucketId, BucketCreated> buckets = new ConcurrentHashMap<>();
+        private @Nullable Thread own;
+
+        Election(Consumer<?, ?> consumer) {
+            this.consumer = consumer;
+        }
+
+        @Override
+        public void onRecords(ConsumerRecords<byte[], byte[]> records) {
+            records.forEach(record -> decoder.read(record).ifPresent(this::apply));
+            if (own == null && !closed && isCaughtUp()) {
+                Map<BucketId, BucketCreated> known = buckets;
+                own = Thread.ofVirtual().name("packing").start(() -> work(known));
+                worker = own;
+            }
+        }
+
+        private void apply(BucketEvent event) {
+            if (event instanceof BucketCreated created) {
+                buckets.put(created.bucket(), created);
+            } else if (event instanceof BucketDeleted deleted) {
+                buckets.remove(deleted.bucket());
+            }
+        }
+
+        private boolean isCaughtUp() {
+            return !consumer.assignment().isEmpty()
+                    && consumer.assignment().stream()
+                            .allMatch(partition -> consumer.currentLag(partition).orElse(1) == 0);
+        }
+
+        @Override
+        public void onRevoked() {
+            buckets = new ConcurrentHashMap<>();
+            if (own != null) {
+                own.interrupt();
+                own = null;
+            }
+        }
+
+        @Override
+        public Duration pollTimeout() {
+            return POLL_TIMEOUT;
+        }
+    }
+
+    /** Runs passes until it is interrupted. */
+    private void work(Map<BucketId, BucketCreated> buckets) {
+        int backoffFactor = 1;
+        Set<StreamId> unreadable = new HashSet<>();
+        try {
+            for (long pass = 0; !closed; pass++) {
+                if (pass % UNREADABLE_RETRY_PASSES == 0) {
+                    unreadable.clear();
+                }
+                Thread.sleep(config.every().multipliedBy(backoffFactor));
+                backoffFactor =
+                        runPass(buckets, unreadable)
+                                ? 1
+                                : Math.min(2 * backoffFactor, BACKOFF_FACTOR_MAX);
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("the packer stopped");
+        }
+    }
+
+    /** Returns false if the pass wrote packs in vain, which must not repeat at the full rate. */
+    private boolean runPass(Map<BucketId, BucketCreated> buckets, Set<StreamId> unreadable)
+            throws InterruptedException {
+        long versionsBefore = counts.versions().sum();
+        long bytesBefore = counts.bytes().sum();
+        try {
+            new PackingPass(config, metadata, store, buckets, unreadable, counts)
+                    .run(System.currentTimeMillis(), metadata.logMs());
+        } catch (IOException | RuntimeException e) {
+            if (Thread.interrupted() || closed) {
+                throw new InterruptedException();
+            }
+            counts.failures().increment();
+            LOG.warn("packing failed; retrying later: {}", e.toString());
+        }
+        return counts.versions().sum() > versionsBefore || counts.bytes().sum() == bytesBefore;
+    }
+}

@@ -1,0 +1,109 @@
+package io.cyxcloud.s3.packing;
+
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.object.PackShape;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.StoredVersion;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.pack.PackEntry;
+import io.cyxcloud.ingest.pack.PackStore;
+import io.cyxcloud.placement.api.Metadata;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Collects versions for the next pack of one storage class and region. It stores the pack before it
+ * relocates them, so a crash leaves at most a pack that nothing refers to. After a failed write it
+ * ignores further versions, which the next pass finds again. Not thread-safe.
+ */
+final class PackBatch {
+    private static final Logger LOG = LoggerFactory.getLogger(PackBatch.class);
+
+    private final StorageClass storageClass;
+    private final int packBytesMax;
+    private final PackStore store;
+    private final Metadata metadata;
+    private final PackerCounts counts;
+    private final List<StoredVersion> versions = new ArrayList<>();
+    private final List<PackEntry> entries = new ArrayList<>();
+    private int sizeBytes;
+    private boolean failed;
+
+    PackBatch(
+            StorageClass storageClass,
+            int packBytesMax,
+            PackStore store,
+            Metadata metadata,
+            PackerCounts counts) {
+        this.storageClass = storageClass;
+        this.packBytesMax = packBytesMax;
+        this.store = store;
+        this.metadata = metadata;
+        this.counts = counts;
+    }
+
+    /** Adds a version. If it does not fit, the versions before it are stored first. */
+    void add(StoredVersion version, PackEntry entry) throws InterruptedIOException {
+        if (sizeBytes + entry.sizeBytes() > packBytesMax
+                || entries.size() == PackShape.ENTRIES_MAX) {
+            flush();
+        }
+        if (!failed) {
+            versions.add(version);
+            entries.add(entry);
+            sizeBytes += entry.sizeBytes();
+        }
+    }
+
+    int sizeBytes() {
+        return sizeBytes;
+    }
+
+    boolean hasFailed() {
+        return failed;
+    }
+
+    /** Stores the collected versions, if any, as a pack and relocates them to it. */
+    void flush() throws InterruptedIOException {
+        if (entries.isEmpty()) {
+            return;
+        }
+        try {
+            relocate(store.write(storageClass, entries));
+        } catch (IngestException e) {
+            fail(String.valueOf(e.getMessage()));
+        } finally {
+            versions.clear();
+            entries.clear();
+            sizeBytes = 0;
+        }
+    }
+
+    private void relocate(List<ObjectBody.Packed> bodies) {
+        counts.bytes().add(bodies.getFirst().shape().lengthBytes());
+        List<RelocateData> commands = new ArrayList<>(bodies.size());
+        for (int i = 0; i < bodies.size(); i++) {
+            commands.add(
+                    versions.get(i).relocateTo(new CommandId(UUID.randomUUID()), bodies.get(i)));
+        }
+        // A rejection means that the version changed meanwhile. Its entry is then garbage.
+        for (ObjectReply reply : metadata.relocate(commands)) {
+            if (!(reply instanceof ObjectReply.ObjectRejected)) {
+                counts.versions().increment();
+            }
+        }
+    }
+
+    private void fail(String reason) {
+        failed = true;
+        counts.failures().increment();
+        LOG.warn("cannot write a {} pack; retrying later: {}", storageClass.label(), reason);
+    }
+}

@@ -1,0 +1,38 @@
+package io.cyxcloud.s3.packing;
+
+import io.cyxcloud.s3.protocol.core.Regions;
+import java.time.Duration;
+
+/**
+ * The settings of the background packer.
+ *
+ * @param after the age at which inline objects are packed and small packs are merged
+ * @param every the pause between two searches for work
+ * @param packBytesMax the size up to which new packs are filled
+ */
+public record PackerConfig(Duration after, Duration every, int packBytesMax, Regions regions) {
+    /** Several times the size of a small pack, so that merging small packs always ends. */
+    private static final int PACK_BYTES_MIN = 4 << 20;
+
+    private static final int PACK_BYTES_MAX = 8 << 20;
+    private static final int BUDGET_DIVISOR = 8;
+
+    public PackerConfig {
+        if (after.isNegative()) {
+            throw new IllegalArgumentException("packAfter " + after + ": expected at least 0");
+        }
+        if (!every.isPositive()) {
+            throw new IllegalArgumentException("packEvery " + every + ": expected more than 0");
+        }
+        if (packBytesMax < PACK_BYTES_MIN || packBytesMax > PACK_BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    "pack size %d: expected %d..%d"
+                            .formatted(packBytesMax, PACK_BYTES_MIN, PACK_BYTES_MAX));
+        }
+    }
+
+    /** Returns the pack size for a data path with this memory budget. */
+    public static int packBytes(long budgetBytes) {
+        return Math.clamp(budgetBytes / BUDGET_DIVISOR, PACK_BYTES_MIN, PACK_BYTES_MAX);
+    }
+}

@@ -1,0 +1,16 @@
+package io.cyxcloud.s3.packing;
+
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * The totals of a background packer since its start. Thread-safe.
+ *
+ * @param versions versions moved into a new pack
+ * @param bytes bytes written to new packs, without parity
+ * @param failures packs that could not be read or written, and passes that failed
+ */
+public record PackerCounts(LongAdder versions, LongAdder bytes, LongAdder failures) {
+    public PackerCounts() {
+        this(new LongAdder(), new LongAdder(), new LongAdder());
+    }
+}

@@ -1,0 +1,62 @@
+package io.cyxcloud.s3.packing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.chunk.ChunkHealth;
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.query.PackCandidate;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.StreamId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Tests which small packs are merged. */
+class PackingPassTest {
+    @Test
+    void aLonePackIsNeverRewritten() {
+        assertThat(PackingPass.worthMerging(List.of(pack(100)), 0)).isEmpty();
+        assertThat(PackingPass.worthMerging(List.of(pack(100), pack(90_000)), 0)).isEmpty();
+    }
+
+    @Test
+    void packsOfSimilarSizeAreMerged() {
+        List<PackCandidate> packs = List.of(pack(900_000), pack(20_000), pack(30_000));
+        assertThat(PackingPass.worthMerging(packs, 0)).containsExactly(packs.get(1), packs.get(2));
+        assertThat(PackingPass.worthMerging(packs, 400_000)).hasSize(3);
+    }
+
+    @Test
+    void aTrickleOfObjectsMovesEachByteFewTimes() {
+        int objects = 2_000;
+        int objectBytes = 300;
+        List<PackCandidate> packs = new ArrayList<>();
+        long writtenBytes = 0;
+        for (int i = 0; i < objects; i++) {
+            List<PackCandidate> merged = PackingPass.worthMerging(packs, objectBytes);
+            int size =
+                    objectBytes + merged.stream().mapToInt(p -> p.location().lengthBytes()).sum();
+            packs.removeAll(merged);
+            packs.add(pack(size));
+            writtenBytes += size;
+            assertThat(packs).hasSizeLessThan(12);
+        }
+        assertThat(writtenBytes).isLessThan(12L * objects * objectBytes);
+    }
+
+    private static PackCandidate pack(int lengthBytes) {
+        RedundancyScheme scheme = RedundancyScheme.RS_10_4;
+        ChunkLocation location =
+                new ChunkLocation(
+                        new ChunkId(new StreamId(UUID.randomUUID()), 0),
+                        "STANDARD",
+                        scheme,
+                        lengthBytes,
+                        scheme.shardSizeBytes(lengthBytes),
+                        List.of(),
+                        new ChunkHealth(List.of(), 14));
+        return new PackCandidate(location, 1, lengthBytes);
+    }
+}
