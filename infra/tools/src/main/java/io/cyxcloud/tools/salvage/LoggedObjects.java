@@ -31,8 +31,10 @@ final class LoggedObjects implements AutoCloseable {
             RecordDecoder.lenient(Topics.BUCKET_EVENTS);
     private static final RecordDecoder<ObjectEvent> OBJECTS =
             RecordDecoder.lenient(Topics.OBJECT_EVENTS);
+
+    /** Accepts a command on any partition, since only events decide which bytes are used. */
     private static final RecordDecoder<ObjectCommand> COMMANDS =
-            RecordDecoder.lenient(Topics.OBJECT_COMMANDS);
+            RecordDecoder.lenient(Topics.OBJECT_COMMANDS, () -> 1);
 
     private final InlineObjectFold objects = new InlineObjectFold();
     private final Path directory;
