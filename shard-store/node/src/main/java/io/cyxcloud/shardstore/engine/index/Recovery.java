@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,6 +91,7 @@ public final class Recovery {
 
     private LogPoint replay(NavigableMap<Long, Long> sizes, LogPoint from, long tailBytes)
             throws IOException {
+        syncReplayedSegments(sizes, from);
         LogPoint end = from;
         SegmentScan scan = new SegmentScan(files);
         // Streamed records that were committed after the checkpoint had passed them.
@@ -108,6 +111,25 @@ public final class Recovery {
         }
         fold.apply(end, List.of());
         return end;
+    }
+
+    /**
+     * After the process was killed, a record may exist only in the page cache. Once it is indexed,
+     * a repeated put is acknowledged without another sync.
+     */
+    private void syncReplayedSegments(NavigableMap<Long, Long> sizes, LogPoint from)
+            throws IOException {
+        Set<Long> segments = new TreeSet<>(sizes.tailMap(from.segment()).keySet());
+        for (LogPoint at : index.reservations()) {
+            if (sizes.containsKey(at.segment())) {
+                segments.add(at.segment());
+            }
+        }
+        for (long segment : segments) {
+            try (SegmentFile file = files.open(segment)) {
+                file.sync();
+            }
+        }
     }
 
     private void foldRecord(RecordHeader header, LogPoint at) {
