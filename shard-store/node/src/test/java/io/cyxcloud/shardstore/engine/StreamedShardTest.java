@@ -250,6 +250,17 @@ final class StreamedShardTest {
     }
 
     @Test
+    void rejectsAKnownHashWithAnotherLength() {
+        byte[] bytes = bytes(1, 2 * BLOCK);
+        assertSucceeds(TestShards.finish(start(0, bytes), bytes, BLOCK));
+
+        assertThat(TestShards.outcome(start(0, bytes).finish(Blake3.hash(bytes))))
+                .contains(ShardFailure.REJECTED);
+
+        assertStored(0, bytes);
+    }
+
+    @Test
     void theFirstPieceReportsAFullDisk() {
         engine.close();
         open(temp.resolve("disk"), 3 << 20, Duration.ofDays(1));

@@ -11,7 +11,9 @@ import io.cyxcloud.shardstore.engine.log.SegmentFiles;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,7 @@ final class CommitBatch {
     long bytes;
 
     private final SegmentFiles files;
+    private final Set<ShardId> verified = new HashSet<>();
 
     CommitBatch(SegmentFiles files, IndexFold fold) {
         this.files = files;
@@ -68,7 +71,8 @@ final class CommitBatch {
     private boolean needsPut(PendingRecord record, @Nullable IndexEntry current) {
         ShardId shard = record.header().shard();
         if (current != null) {
-            if (!current.blake3().equals(record.header().blake3())) {
+            if (current.sizeBytes() != record.header().sizeBytes()
+                    || !current.blake3().equals(record.header().blake3())) {
                 throw new ShardException(
                         ShardFailure.REJECTED, shard + " is already stored with different content");
             }
@@ -102,7 +106,10 @@ final class CommitBatch {
 
     private boolean isIntact(ShardId shard, IndexEntry entry) {
         try {
-            RecordReader.verify(files, shard, entry);
+            if (!verified.contains(shard)) {
+                RecordReader.verify(files, shard, entry);
+                verified.add(shard);
+            }
             return true;
         } catch (ShardException e) {
             if (e.failure() == ShardFailure.CORRUPT) {
