@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -48,8 +47,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     private final List<NodeDisk> disks;
     private final List<LostDisk> lost;
     private final NodeId node;
-    // Target disks of in-flight puts, so that concurrent puts of one shard go to the same disk.
-    private final ConcurrentHashMap<ShardId, NodeDisk> putsInFlight = new ConcurrentHashMap<>();
+    private final PutTargets<NodeDisk> putsInFlight = new PutTargets<>();
 
     private NodeDisks(NodeId node, List<NodeDisk> disks, List<LostDisk> lost) {
         this.node = node;
@@ -144,15 +142,15 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         if (disks.size() == 1) {
             return disks.getFirst().engine().put(id, shard, blake3);
         }
-        NodeDisk disk;
+        PutTargets.Claim<NodeDisk> claim;
         try {
-            disk = target(id);
+            claim = target(id);
         } catch (ShardException e) {
             shard.blocks().release();
             return CompletableFuture.failedFuture(e);
         }
-        CompletableFuture<Void> done = disk.engine().put(id, shard, blake3);
-        return done.whenComplete((ok, failure) -> putsInFlight.remove(id, disk));
+        CompletableFuture<Void> done = claim.disk().engine().put(id, shard, blake3);
+        return done.whenComplete((_, _) -> claim.release().run());
     }
 
     /**
@@ -164,33 +162,30 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         if (disks.size() == 1) {
             return disks.getFirst().engine().upload(id, lengthBytesMax);
         }
-        CompletableFuture<NodeDisk> disk = CompletableFuture.supplyAsync(() -> target(id), lookups);
+        CompletableFuture<PutTargets.Claim<NodeDisk>> claim =
+                CompletableFuture.supplyAsync(() -> target(id), lookups);
         return new DeferredUpload(
-                disk.thenApply(chosen -> chosen.engine().upload(id, lengthBytesMax)),
+                claim.thenApply(chosen -> chosen.disk().engine().upload(id, lengthBytesMax)),
                 () -> {
-                    var _ = disk.thenAccept(chosen -> putsInFlight.remove(id, chosen));
+                    var _ = claim.thenAccept(chosen -> chosen.release().run());
                 });
     }
 
-    private NodeDisk target(ShardId id) {
-        return lookup(id)
-                .holder()
-                .orElseGet(() -> putsInFlight.computeIfAbsent(id, shard -> chooseDisk()));
+    private PutTargets.Claim<NodeDisk> target(ShardId id) {
+        return putsInFlight.claim(id, () -> lookup(id).holder().orElseGet(this::chooseDisk));
     }
 
     /** Deletes a shard from its disk. See {@link ShardEngine#delete}. */
     public CompletableFuture<Void> delete(ShardId id) {
+        // Read before the lookup, so that a put that ends in between is found by one of them.
+        Optional<NodeDisk> putTarget = putsInFlight.find(id);
         Optional<NodeDisk> disk;
         try {
             disk = lookup(id).holderOrThrow();
         } catch (ShardException e) {
             return CompletableFuture.failedFuture(e);
         }
-        NodeDisk putTarget = putsInFlight.get(id);
-        return disk.or(() -> Optional.ofNullable(putTarget))
-                .orElse(activeDisks().getFirst())
-                .engine()
-                .delete(id);
+        return disk.or(() -> putTarget).orElse(activeDisks().getFirst()).engine().delete(id);
     }
 
     /** Reads a range of a shard from its disk. See {@link ShardEngine#read}. */
