@@ -185,12 +185,14 @@ final class ClientLink {
         }
     }
 
+    /** Returns whether the connection is not closing and has a lane for another request. */
+    boolean canBegin() {
+        return cause == null && channel.canOpenLane();
+    }
+
     /** Returns whether the connection has capacity to start the request now. */
     boolean fits(Request<?> request) {
-        if (cause != null) {
-            return false; // closing
-        }
-        return channel.canOpenLane()
+        return canBegin()
                 && (inFlight.isEmpty()
                         || (inFlight.size() < requestsMax
                                 && bytesInFlight + request.costBytes <= bytesMax));

@@ -27,6 +27,13 @@ import org.jspecify.annotations.Nullable;
  * while calling the node or completing a future.
  */
 final class LocalConnection implements NodeRoute {
+    /**
+     * Limits the buffers that started writes retain; a slice retains its whole buffer. A hung disk
+     * keeps them after their requests have timed out, when the caller's budget no longer counts
+     * them.
+     */
+    private static final int RETAINED_BYTES_MAX = 16 << 20;
+
     private final NodeId id;
     private final LocalNode node;
     private final LocalNode.Session session;
@@ -39,7 +46,11 @@ final class LocalConnection implements NodeRoute {
     /** A request that has timed out stays here until the node completes it. */
     private final LongObjectHashMap<Request<?>> inFlight = new LongObjectHashMap<>();
 
+    /** The draining thread sends these, so that none overtakes a piece that it is starting. */
+    private final ArrayDeque<Frame.Abort> aborts = new ArrayDeque<>();
+
     private long bytesInFlight;
+    private long retainedBytes;
     private long lastRequestId;
     private boolean draining;
     private boolean checkScheduled;
@@ -103,6 +114,11 @@ final class LocalConnection implements NodeRoute {
     }
 
     private boolean fits(Request<?> request) {
+        if (request.retainedBytes() > 0
+                && retainedBytes > 0
+                && retainedBytes + request.retainedBytes() > RETAINED_BYTES_MAX) {
+            return false;
+        }
         return inFlight.isEmpty()
                 || (inFlight.size() < requestsMax && bytesInFlight + request.costBytes <= bytesMax);
     }
@@ -111,6 +127,7 @@ final class LocalConnection implements NodeRoute {
         request.id = ++lastRequestId;
         inFlight.put(request.id, request);
         bytesInFlight += request.costBytes;
+        retainedBytes += request.retainedBytes();
         return request.takePayload();
     }
 
@@ -131,6 +148,7 @@ final class LocalConnection implements NodeRoute {
         synchronized (this) {
             inFlight.remove(request.id);
             bytesInFlight -= request.costBytes;
+            retainedBytes -= request.retainedBytes();
             late = request.completed;
             request.completed = true;
             drains = startDraining();
@@ -151,7 +169,7 @@ final class LocalConnection implements NodeRoute {
 
     /** Only one thread at a time starts queued requests, which keeps their order. */
     private boolean startDraining() {
-        if (draining || waiting.isEmpty()) {
+        if (draining || (waiting.isEmpty() && aborts.isEmpty())) {
             return false;
         }
         draining = true;
@@ -159,18 +177,40 @@ final class LocalConnection implements NodeRoute {
     }
 
     private void drain() {
-        while (true) {
-            Request<?> request;
-            ByteBuf payload;
-            synchronized (this) {
-                if (waiting.isEmpty() || !fits(waiting.peek())) {
-                    draining = false;
-                    return;
-                }
-                request = waiting.remove();
-                payload = begin(request);
+        for (Runnable next = takeNext(); next != null; next = takeNext()) {
+            next.run();
+        }
+    }
+
+    /** Returns the next call to the node, or ends the draining and returns null. */
+    private synchronized @Nullable Runnable takeNext() {
+        Frame.Abort abort = aborts.poll();
+        if (abort != null) {
+            return () -> {
+                var _ = session.call(abort, null);
+            };
+        }
+        if (waiting.isEmpty() || !fits(waiting.peek())) {
+            draining = false;
+            return null;
+        }
+        Request<?> request = waiting.remove();
+        ByteBuf payload = begin(request);
+        return () -> TraceContext.within(request.trace, () -> call(request, payload));
+    }
+
+    @Override
+    public void abort(long uploadId, Request<?> first) {
+        boolean drains;
+        synchronized (this) {
+            if (closed || first.id == 0) {
+                return;
             }
-            TraceContext.within(request.trace, () -> call(request, payload));
+            aborts.add(new Frame.Abort(++lastRequestId, uploadId));
+            drains = startDraining();
+        }
+        if (drains) {
+            drain();
         }
     }
 

@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
  * a QUIC connect fails, TCP is tried; if TCP works, UDP is treated as blocked for a while. After a
  * failed connect, requests fail immediately until the backoff expires.
  *
- * <p>{@link #submit}, {@link #cancel}, {@link #close} and the retirement checks are thread-safe.
- * Everything else runs on the channel's event loop. One periodic check enforces all timeouts.
+ * <p>{@link #submit}, {@link #cancel}, {@link #abort}, {@link #close} and the retirement checks are
+ * thread-safe. Everything else runs on the channel's event loop. One periodic check enforces all
+ * timeouts.
  */
 final class NodeConnection implements NodeRoute {
     private static final Logger LOG = LoggerFactory.getLogger(NodeConnection.class);
@@ -47,6 +48,10 @@ final class NodeConnection implements NodeRoute {
     private final EventLoop loop;
     private final AtomicInteger admitted = new AtomicInteger();
     private final ArrayDeque<Request<?>> waiting = new ArrayDeque<>();
+
+    /** The uploads of the current link whose ABORT waits for a lane. */
+    private final ArrayDeque<Long> aborts = new ArrayDeque<>();
+
     private @Nullable ClientLink link;
     private volatile boolean retired;
     private volatile boolean checkScheduled;
@@ -138,6 +143,20 @@ final class NodeConnection implements NodeRoute {
         }
     }
 
+    @Override
+    public void abort(long uploadId, Request<?> first) {
+        try {
+            loop.execute(() -> {
+                if (link != null && first.id != 0) {
+                    aborts.add(uploadId);
+                    drain();
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            // The event loop has stopped, and the node discards the uploads of a closed channel.
+        }
+    }
+
     private void abandon(Request<?> request, ShardException cause) {
         if (request.completed) {
             return;
@@ -149,11 +168,21 @@ final class NodeConnection implements NodeRoute {
 
     /** Starts as many queued requests as the connection has capacity for. */
     void drain() {
-        if (draining || link == null || pausedUntilNanos - System.nanoTime() > 0) {
+        if (draining || link == null) {
             return;
         }
         draining = true; // Guards against reentry, because completing a request calls this method.
         try {
+            while (link != null && !aborts.isEmpty() && link.canBegin()) {
+                long uploadId = aborts.remove();
+                admitted.incrementAndGet();
+                link.begin(
+                        UnaryRequest.withoutResult(
+                                id -> new Frame.Abort(id, uploadId), Frame.PutOk.class));
+            }
+            if (pausedUntilNanos - System.nanoTime() > 0) {
+                return;
+            }
             while (link != null && !waiting.isEmpty() && link.fits(waiting.peek())) {
                 link.begin(waiting.remove());
             }
@@ -271,6 +300,7 @@ final class NodeConnection implements NodeRoute {
     private void onDisconnected(ShardException cause, boolean backOff) {
         boolean quicConnectFailed = connecting && dialsQuic;
         link = null;
+        aborts.clear();
         connecting = false;
         if (quicConnectFailed && !closed && !waiting.isEmpty()) {
             quicFailed = true;

@@ -9,4 +9,12 @@ interface NodeRoute {
 
     /** Fails a request as soon as its payload can be released. Has no effect once it completed. */
     void cancel(Request<?> request, ShardException cause);
+
+    /**
+     * Makes the node discard an upload whose requests have been cancelled. No limit or queue
+     * timeout applies, because the node would otherwise keep the upload until it expires.
+     *
+     * @param first the upload's first request; nothing is sent unless it was started
+     */
+    void abort(long uploadId, Request<?> first);
 }

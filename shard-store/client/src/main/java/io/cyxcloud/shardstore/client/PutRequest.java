@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class PutRequest extends Request<Void> {
     private final LongFunction<Frame.RequestStart> requestFrame;
     private final ByteBuf payload;
+    private final int retainedBytes;
     private DataPump.@Nullable Body body;
     private boolean started;
     private boolean payloadReleased;
@@ -25,6 +26,16 @@ final class PutRequest extends Request<Void> {
         super(payload.readableBytes());
         this.requestFrame = requestFrame;
         this.payload = payload;
+        ByteBuf whole = payload;
+        while (whole.unwrap() != null) {
+            whole = whole.unwrap();
+        }
+        retainedBytes = whole.capacity();
+    }
+
+    @Override
+    int retainedBytes() {
+        return retainedBytes;
     }
 
     @Override

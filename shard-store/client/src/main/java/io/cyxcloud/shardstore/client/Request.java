@@ -41,6 +41,11 @@ abstract sealed class Request<T> permits PutRequest, GetRequest, UnaryRequest {
     /** Called after the first frame was sent on the lane. */
     void onStarted(FrameLane on) {}
 
+    /** Returns the memory that a node in this process retains while it holds the payload. */
+    int retainedBytes() {
+        return 0;
+    }
+
     /** Transfers the payload, if there is one, to a node in this process. */
     @Nullable ByteBuf takePayload() {
         return null;

@@ -290,6 +290,9 @@ public final class ShardClient implements AutoCloseable {
 
         @Override
         public void cancel(Request<?> request, ShardException cause) {}
+
+        @Override
+        public void abort(long uploadId, Request<?> first) {}
     }
 
     private NodeConnections connectionsFor(

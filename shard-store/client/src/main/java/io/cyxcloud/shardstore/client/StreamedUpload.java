@@ -34,7 +34,7 @@ final class StreamedUpload implements ShardUpload {
     // Confined to the serial executor.
     private final SerialExecutor serial = new SerialExecutor();
     private final ArrayDeque<Step> outstanding = new ArrayDeque<>(4);
-    private boolean begun;
+    private @Nullable Request<Void> first;
     private @Nullable ShardException failure;
 
     StreamedUpload(NodeRoute route, long uploadId, ShardId shard, int lengthBytesMax) {
@@ -110,7 +110,7 @@ final class StreamedUpload implements ShardUpload {
         serial.execute(() -> {
             outstanding.add(step);
             if (failure == null) {
-                begun = true;
+                first = first == null ? request : first;
                 route.submit(request);
             } else {
                 request.complete(failure);
@@ -149,11 +149,8 @@ final class StreamedUpload implements ShardUpload {
         for (Step step : outstanding.reversed()) {
             route.cancel(step.request(), cause);
         }
-        if (begun) {
-            // If this request is lost, the node expires the upload.
-            route.submit(
-                    UnaryRequest.withoutResult(
-                            id -> new Frame.Abort(id, uploadId), Frame.PutOk.class));
+        if (first != null) {
+            route.abort(uploadId, first);
         }
     }
 }

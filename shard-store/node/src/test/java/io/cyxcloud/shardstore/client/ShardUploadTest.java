@@ -245,6 +245,42 @@ class ShardUploadTest {
     }
 
     @Test
+    void abortPassesAFullQueue() throws Exception {
+        ShardClient client = client(gatewayTls, 600_000, 1 << 20);
+        ShardUpload upload = client.open(NODE, endpoint, shard(0), 2 * BLOCK);
+        join(upload.write(piece(content(BLOCK), 0, BLOCK)));
+        shards.gate = new CompletableFuture<>();
+        byte[] content = content(9);
+        var hash = Blake3.hash(content);
+        for (int i = 0; i < 128 + 4_096; i++) {
+            var _ = client.put(NODE, endpoint, shard(1), Unpooled.wrappedBuffer(content), hash);
+        }
+        assertFails(client.ping(NODE, endpoint), ShardFailure.BUSY);
+
+        upload.abort();
+
+        await(() -> server.uploadsOpen() == 0);
+        client.close();
+    }
+
+    @Test
+    void hungDiskRetainsFewOfTheCallersBuffers() throws Exception {
+        ShardClient client = client(gatewayTls, 300, 1 << 20);
+        shards.gate = new CompletableFuture<>();
+        List<CompletableFuture<Void>> puts = new ArrayList<>();
+        var hash = Blake3.hash(new byte[9]);
+        for (int i = 0; i < 4; i++) {
+            pieces.add(Unpooled.wrappedBuffer(new byte[6 << 20]));
+            puts.add(client.put(NODE, endpoint, shard(i), pieces.getLast().slice(0, 9), hash));
+        }
+        for (CompletableFuture<Void> put : puts) {
+            assertThat(failureOf(put)).isIn(ShardFailure.TIMEOUT, ShardFailure.UNAVAILABLE);
+        }
+        assertThat(pieces.stream().filter(piece -> piece.refCnt() > 0))
+                .hasSize(transport == Transport.AUTO ? 2 : 0);
+    }
+
+    @Test
     void uploadOutlivesTheRequestLimitOfItsConnection() throws Exception {
         ShardClient client = client(gatewayTls, 60_000, 5);
         byte[] content = content(BLOCK + 1);
