@@ -9,6 +9,9 @@ final class AdmissionControl {
     /** An open upload holds no buffers, so a node can have more of them than requests. */
     private static final long UPLOADS_PER_REQUEST = 4;
 
+    /** One connection may hold three quarters of the node's uploads. */
+    private static final long CONNECTION_UPLOADS_PER_REQUEST = 3;
+
     private final InFlightBudget nodeBudget;
     private final AtomicInteger uploads = new AtomicInteger();
     private volatile boolean stopping;
@@ -45,8 +48,11 @@ final class AdmissionControl {
         nodeBudget.release(requestBytes);
     }
 
-    /** Counts a new upload, or returns false if the node has too many. */
-    boolean tryOpenUpload() {
+    /** Counts a new upload, or returns false if its connection or the node has too many. */
+    boolean tryOpenUpload(int connectionUploads) {
+        if (connectionUploads >= CONNECTION_UPLOADS_PER_REQUEST * nodeBudget.requestsMax()) {
+            return false;
+        }
         if (uploads.incrementAndGet() > UPLOADS_PER_REQUEST * nodeBudget.requestsMax()) {
             closeUpload();
             return false;

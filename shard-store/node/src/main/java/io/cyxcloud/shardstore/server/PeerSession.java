@@ -98,12 +98,12 @@ final class PeerSession {
         return request instanceof Frame.Ping || request instanceof Frame.Abort;
     }
 
-    /** Registers an upload unless it is known. Returns false if the node has too many. */
+    /** Registers an upload unless it is known. Returns false if too many are open. */
     private boolean tryOpen(long uploadId) {
         if (uploads.containsKey(uploadId)) {
             return true;
         }
-        if (!scope.admission().tryOpenUpload()) {
+        if (!scope.admission().tryOpenUpload(uploads.size())) {
             return false;
         }
         ServedUpload upload =

@@ -5,6 +5,7 @@ import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.SerialExecutor;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.shardstore.protocol.ShardLimits;
 import io.cyxcloud.shardstore.protocol.ShardReceiver;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import java.util.ArrayList;
@@ -144,9 +145,12 @@ final class ServedUpload {
     void checkTimeouts(long nowNanos) {
         serial.execute(() -> {
             ServerLimits limits = scope.limits();
-            // Twice the stall timeout, because the missing piece may be arriving slowly.
+            // Twice the stall timeout, because the missing piece may be arriving slowly. Only
+            // FINISH can follow a partial block, and writers send the two together.
             long limitMs =
-                    receiver == null || !early.isEmpty()
+                    receiver == null
+                                    || !early.isEmpty()
+                                    || writtenBytes % ShardLimits.BLOCK_SIZE_BYTES != 0
                             ? 2L * limits.stallTimeoutMs()
                             : limits.uploadIdleTimeoutMs();
             if (!ended && nowNanos - activeNanos > TimeUnit.MILLISECONDS.toNanos(limitMs)) {

@@ -10,7 +10,7 @@ import io.cyxcloud.shardstore.protocol.ShardLimits;
  * @param connectionsMax maximum open connections; further ones are closed
  * @param requestsPerConnectionMax maximum in-flight requests per connection; further ones get BUSY
  * @param requestsPerNodeMax the same limit across all connections; four times as many uploads may
- *     be open
+ *     be open, and three times as many on one connection
  * @param bytesPerConnectionMax maximum payload bytes being received, stored or sent per connection
  * @param bytesPerNodeMax the same limit across all connections
  * @param handshakeTimeoutMs time allowed for the TLS handshake and HELLO

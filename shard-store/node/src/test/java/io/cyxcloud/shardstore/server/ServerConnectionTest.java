@@ -211,13 +211,20 @@ class ServerConnectionTest {
     @Test
     void idleUploadsHoldNoBudgetButAreLimited() {
         sendHello();
-        for (int id = 1; id <= 16; id++) {
+        for (int id = 1; id <= 12; id++) {
             assertThat(exchange(write(id, id, 0, 9), data(id, 9)))
                     .containsExactly(new Frame.PutOk(id));
         }
         assertThat(admission.nodeBudget().requestCount()).isZero();
         assertThat(admission.nodeBudget().byteCount()).isZero();
         assertThat(failure(exchange(write(17, 17, 0, 9)))).isEqualTo(ShardFailure.BUSY);
+        for (int other = 0; other < 4; other++) {
+            assertThat(admission.tryOpenUpload(other)).as("another connection").isTrue();
+        }
+        assertThat(admission.tryOpenUpload(0)).as("beyond the node's limit").isFalse();
+        for (int other = 0; other < 4; other++) {
+            admission.closeUpload();
+        }
         assertThat(exchange(new Frame.Abort(18, 1), write(19, 17, 0, 9), data(19, 9)))
                 .containsExactly(new Frame.PutOk(18), new Frame.PutOk(19));
     }
@@ -225,10 +232,11 @@ class ServerConnectionTest {
     @Test
     void abandonedUploadsExpire() {
         sendHello();
-        assertThat(exchange(write(1, 7, 0, 9), data(1, 9))).hasSize(1);
+        assertThat(exchange(write(1, 7, 0, BLOCK), data(1, BLOCK))).hasSize(1);
         assertThat(exchange(write(2, 8, 0, 9), data(2, 9), new Frame.Finish(3, 8, 10, HASH)))
                 .hasSize(1);
-        // The upload that lacks a byte expires before the idle one.
+        assertThat(exchange(write(4, 9, 0, 9), data(4, 9))).hasSize(1);
+        // The uploads that lack a byte or only their FINISH expire before the idle one.
         Objects.requireNonNull(session.get())
                 .checkTimeouts(System.nanoTime() + TimeUnit.MINUTES.toNanos(3));
         assertThat(failure(exchange())).isEqualTo(ShardFailure.TIMEOUT);
