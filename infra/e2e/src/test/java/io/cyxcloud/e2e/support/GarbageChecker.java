@@ -1,6 +1,7 @@
 package io.cyxcloud.e2e.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;

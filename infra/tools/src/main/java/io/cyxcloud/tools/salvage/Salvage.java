@@ -1,6 +1,7 @@
 package io.cyxcloud.tools.salvage;
 
 import static java.util.Objects.requireNonNull;
+
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.object.Encryption;

@@ -2,6 +2,7 @@ package io.cyxcloud.placement.model;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.cyxcloud.events.chunk.ChunkEvent;

@@ -5,6 +5,7 @@ import static io.cyxcloud.events.query.CompactionReason.PURGE;
 import static io.cyxcloud.events.query.CompactionReason.SMALL;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
