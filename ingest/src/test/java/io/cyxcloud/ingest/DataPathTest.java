@@ -302,7 +302,7 @@ class DataPathTest {
     }
 
     @Test
-    void aSlowClientGetsSmallChunksThatGrow() throws IOException {
+    void aSlowClientGetsSmallChunks() throws IOException {
         var sizing = new ChunkSizing.Adaptive(0);
         use(cluster, new IngestConfig(sizing, 16 << 10, 32L << 20, 3, 2, 10_000, 20, 100));
         byte[] body = body(3 * CHUNK + 17);
@@ -314,7 +314,7 @@ class DataPathTest {
                                 StorageClass.STANDARD,
                                 source(body),
                                 StreamWriter.UNKNOWN_LENGTH);
-        assertThat(stream.sizes()).isEqualTo(new ChunkSizes(CHUNK, 32 * CHUNK));
+        assertThat(stream.sizes()).isEqualTo(ChunkSizes.uniform(CHUNK));
         assertThat(stream.chunkCount()).isEqualTo(4);
         assertThat(cluster.consumedPieces).as("no upload was streamed").hasValue(0);
         assertReadsBack(stream, body);

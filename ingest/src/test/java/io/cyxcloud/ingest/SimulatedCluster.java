@@ -86,6 +86,9 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     /** The streamed uploads that have been neither finished nor aborted. */
     final Set<ShardUpload> openUploads = ConcurrentHashMap.newKeySet();
 
+    /** Replaces the streamed uploads to a node. */
+    final Map<NodeId, ShardUpload> scriptedUploads = new ConcurrentHashMap<>();
+
     final AtomicInteger consumedPieces = new AtomicInteger();
     final AtomicLong readBytes = new AtomicLong();
 
@@ -223,6 +226,10 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
      */
     @Override
     public ShardUpload open(NodeInfo node, ShardId id, int lengthBytesMax) {
+        ShardUpload scripted = scriptedUploads.get(node.id());
+        if (scripted != null) {
+            return scripted;
+        }
         ByteArrayOutputStream received = new ByteArrayOutputStream();
         ShardUpload upload =
                 new ShardUpload() {

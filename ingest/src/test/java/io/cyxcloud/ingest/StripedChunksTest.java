@@ -8,6 +8,7 @@ import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.object.StreamOrigin;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.ShardId;
@@ -28,19 +29,25 @@ import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.read.ChunkReader;
 import io.cyxcloud.ingest.shards.ShardScan;
 import io.cyxcloud.ingest.write.ChunkBuffer;
+import io.cyxcloud.shardstore.protocol.ShardException;
+import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.shardstore.protocol.ShardUpload;
 import io.cyxcloud.testkit.Seeds;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.AfterEach;
@@ -257,6 +264,74 @@ class StripedChunksTest {
                         Rebuilt.class, copy -> assertThat(copy.sources()).isEmpty());
         List.of(1, 2, 3, 4).forEach(node -> inject(node, Fault.DOWN));
         assertReads(stream, body, 0, body.length);
+    }
+
+    @Test
+    void aLostShardIsReportedWhenItsLastCellFailsFirst() throws IOException {
+        var down = new ShardException(ShardFailure.UNAVAILABLE, "down");
+        var middle = new CompletableFuture<Void>();
+        cluster.scriptedUploads.put(
+                cluster.nodes.get(4).id(),
+                new ShardUpload() {
+                    private int cellCount;
+
+                    @Override
+                    public CompletableFuture<Void> write(ByteBuf bytes) {
+                        bytes.release();
+                        return ++cellCount == 2 ? middle : CompletableFuture.completedFuture(null);
+                    }
+
+                    @Override
+                    public CompletableFuture<Void> finish(Bytes blake3) {
+                        return CompletableFuture.failedFuture(down);
+                    }
+
+                    @Override
+                    public void abort() {
+                        middle.completeExceptionally(down);
+                    }
+                });
+        write(body(2 * STRIPE + 1));
+        await().atMost(TIMEOUT).until(() -> !cluster.reports.isEmpty());
+        assertThat(cluster.reports).extracting(e -> e.shard().index()).containsExactly(4);
+    }
+
+    @Test
+    void aReadFetchesSingleStripesOnceMemoryIsExhausted() throws IOException {
+        byte[] body = body(24 * MIB);
+        StreamManifest stream = write(body);
+        awaitIdle();
+        List<ChunkBuffer> others = new ArrayList<>();
+        ByteBuffer out = ByteBuffer.allocate(body.length);
+        try {
+            // With half of the budget in use, the third slice is planned but not prefetched.
+            reserveUntil(MEMORY / 2, others);
+            path.reader()
+                    .read(
+                            List.of(stream),
+                            0,
+                            body.length,
+                            bytes -> {
+                                if (out.position() / MIB == 1) {
+                                    reserveUntil(6 * MIB, others);
+                                } else if (out.position() > 8 * MIB) {
+                                    long heldBytes = others.size() * (long) STRIPE * 14 / 10;
+                                    assertThat(MEMORY - path.freeBytes() - heldBytes)
+                                            .isLessThan(4L * MIB);
+                                }
+                                out.put(bytes.nioBuffer());
+                                bytes.release();
+                            });
+        } finally {
+            others.forEach(ChunkBuffer::close);
+        }
+        assertThat(Arrays.equals(out.array(), body)).isTrue();
+    }
+
+    private void reserveUntil(long freeBytes, List<ChunkBuffer> buffers) throws IOException {
+        while (path.freeBytes() > freeBytes) {
+            buffers.add(path.chunkWriter().allocate(StorageClass.STANDARD, STRIPE));
+        }
     }
 
     @Test

@@ -16,13 +16,14 @@ import io.cyxcloud.ingest.core.StripeLayout;
  *     consumed; also sets how far a read prefetches
  * @param coresMax maximum stripes that are encoded and hashed concurrently, across all streams
  * @param admissionTimeoutMs how long a stream waits for memory from {@code bytesInFlightMax} before
- *     it is rejected
+ *     it is rejected; should exceed the timeout of a shard request, for which a hung node can hold
+ *     that memory
  * @param hedgeDelayMinMs minimum delay before a shard read is hedged
  * @param hedgeDelayMaxMs maximum delay before a shard read is hedged
  * @param leaseMs time from a stream's start within which it must be committed, or it is
  *     garbage-collected
- * @param stallGraceMs how long writers wait for a node that makes no progress before they continue
- *     without it; should be below {@code admissionTimeoutMs}
+ * @param stallGraceMs how long writers wait for a node to catch up before they continue without it;
+ *     should be below {@code admissionTimeoutMs}
  */
 public record IngestConfig(
         ChunkSizing chunks,
@@ -49,7 +50,7 @@ public record IngestConfig(
     /** The defaults. 192 MiB holds about 100 stripes with their parity. */
     public static final IngestConfig DEFAULT =
             new IngestConfig(
-                    ChunkSizing.Adaptive.DEFAULT, 16 << 10, 192L << 20, 4, 2, 10_000, 20, 1_000);
+                    ChunkSizing.Adaptive.DEFAULT, 16 << 10, 192L << 20, 4, 2, 20_000, 20, 1_000);
 
     public IngestConfig {
         require(

@@ -46,15 +46,15 @@ public sealed interface ChunkSizing {
     }
 
     /**
-     * Uses chunks of 32 MiB. Two kinds of streams start with smaller chunks, which double as shown
-     * in {@link ChunkSizes}: one of unknown length, because nodes reserve space for a whole shard,
-     * and one from a slow client, which would keep an upload open on every node for many minutes.
+     * Uses chunks of 32 MiB. A stream of unknown length starts with smaller chunks, which double as
+     * shown in {@link ChunkSizes}, because nodes reserve space for a whole shard. A slow client
+     * gets smaller chunks throughout, because a node that restarts loses the shards of open chunks.
      *
-     * @param slowClientMs a client is slow if its first MiB takes at least this long
+     * @param openMsMax the longest that a chunk may take at the speed of the client's first MiB
      */
-    record Adaptive(long slowClientMs) implements ChunkSizing {
-        /** A slow client sends at most 100 KiB/s, and would need five minutes for a chunk. */
-        public static final Adaptive DEFAULT = new Adaptive(10_000);
+    record Adaptive(long openMsMax) implements ChunkSizing {
+        /** Full-size chunks need about 1 MiB/s. */
+        public static final Adaptive DEFAULT = new Adaptive(30_000);
 
         /** Larger chunks save little more, and leave room for few repairs at a time. */
         private static final int CHUNK_BYTES = 32 << 20;
@@ -71,10 +71,12 @@ public sealed interface ChunkSizing {
 
         @Override
         public ChunkSizes forClientSpeed(ChunkSizes planned, long elapsedMs) {
-            int first = StripeLayout.ONE_STRIPE_BYTES;
-            return elapsedMs < slowClientMs || planned.firstBytes() <= first
-                    ? planned
-                    : new ChunkSizes(first, Integer.highestOneBit(planned.largestBytes()));
+            long mibs = Math.max(1, openMsMax / Math.max(1, elapsedMs));
+            if (mibs >= Math.ceilDiv(planned.largestBytes(), StripeLayout.ONE_STRIPE_BYTES)) {
+                return planned;
+            }
+            int largest = Integer.highestOneBit((int) mibs) * StripeLayout.ONE_STRIPE_BYTES;
+            return new ChunkSizes(Math.min(planned.firstBytes(), largest), largest);
         }
     }
 }

@@ -64,6 +64,12 @@ public final class SliceCursor {
         return remainingBytes > 0;
     }
 
+    /** Takes back the latest slice, so that the next one starts where it did. */
+    public void rewind(ChunkSlice latest) {
+        at -= latest.to() - latest.from();
+        remainingBytes += latest.to() - latest.from();
+    }
+
     /** Ends the latest slice earlier, so that the next one starts at {@code to}. */
     public ChunkSlice shorten(ChunkSlice latest, int to) {
         at -= latest.to() - to;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the first slice waits for memory. Later slices are prefetched only if memory is spare, so
  * a read that waits for memory holds none. While memory is scarce, a read that is blocked on its
- * sink also releases its memory.
+ * sink also releases its memory. While it is exhausted, a slice is one stripe.
  */
 final class RangeRead {
     /** A fetch covers about this many stripes; see {@link ChunkGeometry#fetchEnd}. */
@@ -37,6 +37,9 @@ final class RangeRead {
 
     /** With its parity, a slice takes about a tenth of the memory budget at most. */
     private static final int SLICE_BUDGET_DIVISOR = 16;
+
+    /** Less than two stripes. A slice that another follows is cut back to a stripe boundary. */
+    private static final int SHORT_SLICE_BYTES = 2 * StripeLayout.ONE_STRIPE_BYTES;
 
     private record PlannedSlice(
             ChunkSlice slice, ShardSources sources, StripeLayout layout, List<ShardRange> ranges) {}
@@ -134,11 +137,20 @@ final class RangeRead {
     private void fetchAhead() throws InterruptedIOException {
         ByteBudget budget = parts.workspace().budget();
         while (prefetches.size() < prefetchesMax && (upcoming != null || cursor.hasNext())) {
+            boolean exhausted = prefetches.isEmpty() && budget.isExhausted();
+            if (exhausted && upcoming != null) {
+                cursor.rewind(upcoming.slice()); // it was planned as a prefetch, at full size
+                upcoming = null;
+            }
             if (upcoming == null) {
                 if (!prefetches.isEmpty() && sliceSizer.sliceBytesMax() < sliceBytesMax) {
                     return; // the client is slow, or its speed is not known yet
                 }
-                upcoming = plan();
+                upcoming =
+                        plan(
+                                exhausted
+                                        ? Math.min(SHORT_SLICE_BYTES, sliceBytesMax)
+                                        : sliceBytesMax);
             }
             long bytes = ChunkFetch.bytesMax(upcoming.sources().location(), upcoming.ranges());
             ByteBudget.Lease lease =
@@ -156,10 +168,9 @@ final class RangeRead {
         }
     }
 
-    private PlannedSlice plan() {
+    private PlannedSlice plan(int bytesMax) {
         ChunkSlice slice =
-                Objects.requireNonNull(
-                        cursor.next(Math.min(sliceBytesMax, sliceSizer.sliceBytesMax())));
+                Objects.requireNonNull(cursor.next(Math.min(bytesMax, sliceSizer.sliceBytesMax())));
         ChunkLocation location = locator.locate(slice.streamIndex(), slice.chunkIndex());
         var geometry =
                 new ChunkGeometry(

@@ -106,6 +106,11 @@ public final class ByteBudget {
         return semaphore.availablePermits() < unitsTotal / 4 * 3;
     }
 
+    /** Returns whether a thread is waiting, or less than an eighth of the budget is free. */
+    public boolean isExhausted() {
+        return semaphore.availablePermits() < unitsTotal / 8 || semaphore.hasQueuedThreads();
+    }
+
     public long freeBytes() {
         return (long) semaphore.availablePermits() * UNIT_BYTES;
     }

@@ -10,14 +10,10 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.api.ChunkTarget;
 import io.cyxcloud.ingest.error.IngestException;
-import io.cyxcloud.shardstore.hash.Blake3;
-import io.cyxcloud.shardstore.hash.MultiBlake3;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import java.io.InterruptedIOException;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -35,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * whose node fails or stalls is redirected to an alternate node. Later it is lost, and reported for
  * repair if the chunk reaches its quorum without it.
  *
- * <p>The monitor guards all state but the hasher, and is never held while calling the transport or
+ * <p>The monitor guards all state but the encoder, and is never held while calling the transport or
  * the log. Successful cells are recorded on the transport's threads. Each failure is handled on a
  * new virtual thread, because a redirect may block.
  */
@@ -50,13 +46,13 @@ final class ChunkPush {
     private final int quorum;
     private final WriterDependencies parts;
     private final CompletableFuture<@Nullable Void> placed = new CompletableFuture<>();
-    private @Nullable MultiBlake3 hasher;
+    private final StripeEncoder encoder;
+    private final LostShards lost;
 
     /** The current attempt for each shard; null if the shard has no node. */
     private final @Nullable ShardPush[] pushes;
 
     private final List<SentStripe> inFlight = new ArrayList<>();
-    private final List<ShardPush> lost = new ArrayList<>();
     private @Nullable AlternateNodes alternates;
     private int stripeCount;
 
@@ -87,10 +83,35 @@ final class ChunkPush {
         this.shardBytesMax = storageClass.scheme().shardSizeBytes(chunkBytesMax);
         this.quorum = storageClass.scheme().writeQuorum();
         this.parts = parts;
+        this.encoder = new StripeEncoder(parts.coders());
+        this.lost = new LostShards(parts.reports());
         this.pushes = new @Nullable ShardPush[target.nodes().size()];
         for (NodeInfo node : target.nodes()) {
             ShardId shard = new ShardId(chunk, liveCount);
             pushes[liveCount++] = new ShardPush(shard, node, placed, shardBytesMax, parts);
+        }
+        replaceUnavailableNodes();
+    }
+
+    private synchronized void replaceUnavailableNodes() {
+        for (ShardPush push : pushes) {
+            if (push != null && !push.node.health().acceptsShards()) {
+                fullCount += push.node.full() ? 1 : 0;
+                var _ = replace(push);
+            }
+        }
+    }
+
+    /** Blocks while a node is too far behind and not stalled. Call it before reserving a stripe. */
+    void awaitBacklogs() throws InterruptedIOException {
+        try {
+            for (ShardPush push : current()) {
+                if (push != null) {
+                    push.backlog.awaitWithinLimit();
+                }
+            }
+        } catch (InterruptedException e) {
+            throw interrupted();
         }
     }
 
@@ -133,7 +154,6 @@ final class ChunkPush {
 
     /** Blocks until the chunk is durable on its write quorum and its placement is in the log. */
     void awaitQuorum() throws InterruptedIOException {
-        List<ShardPush> missing;
         synchronized (this) {
             try {
                 while (!isDone()) {
@@ -143,11 +163,8 @@ final class ChunkPush {
                 throw interrupted();
             }
             throwIfFailed();
-            missing = List.copyOf(lost);
         }
-        for (ShardPush push : missing) {
-            parts.reports().missing(push.shard, push.node.id());
-        }
+        lost.chunkIsDurable();
     }
 
     /** Ends the uploads of a chunk that will not be committed. Must follow any failure. */
@@ -168,13 +185,13 @@ final class ChunkPush {
         SentStripe sent;
         @Nullable ShardPush[] receivers;
         try {
-            sent = new SentStripe(stripe, encode(stripe, last));
+            sent = new SentStripe(stripe, encoder.encode(stripe, last));
             awaitNodes();
             receivers = begin(sent);
         } catch (InterruptedException e) {
             stripe.close();
             throw interrupted();
-        } catch (RuntimeException | Error e) {
+        } catch (InterruptedIOException | RuntimeException | Error e) {
             stripe.close();
             throw e;
         }
@@ -185,31 +202,9 @@ final class ChunkPush {
         }
     }
 
-    /** Adds the parity and hashes the cells. Returns the shard hashes after the last stripe. */
-    private @Nullable List<Bytes> encode(Stripe stripe, boolean last) throws InterruptedException {
-        parts.coders().acquire();
-        try {
-            MemorySegment[] cells = stripe.encode();
-            if (hasher == null && last) {
-                return Blake3.hashAll(Arrays.asList(cells));
-            }
-            if (hasher == null) {
-                hasher = new MultiBlake3(cells.length);
-            }
-            hasher.update(cells);
-            return last ? hasher.digests() : null;
-        } finally {
-            parts.coders().release();
-        }
-    }
-
     /** Blocks until every node has room for another cell, and gives up on stalled nodes. */
-    private void awaitNodes() throws InterruptedException {
-        for (ShardPush push : current()) {
-            if (push != null && push.node.health().acceptsShards()) {
-                push.backlog.awaitWithinLimit();
-            }
-        }
+    private void awaitNodes() throws InterruptedException, InterruptedIOException {
+        awaitBacklogs();
         do {
             for (ShardPush push : current()) {
                 if (push != null && push.backlog.isStalled()) {
@@ -252,12 +247,6 @@ final class ChunkPush {
 
     /** Registers a stripe and returns the pushes that must send a cell of it. */
     private synchronized @Nullable ShardPush[] begin(SentStripe sent) {
-        for (ShardPush push : pushes) {
-            if (push != null && stripeCount == 0 && !push.node.health().acceptsShards()) {
-                fullCount += push.node.full() ? 1 : 0;
-                var _ = replace(push);
-            }
-        }
         throwIfFailed();
         stripeCount++;
         inFlight.add(sent);
@@ -313,14 +302,15 @@ final class ChunkPush {
     private void onFailed(ShardPush push, SentStripe sent, Throwable cause) {
         LOG.debug("{} did not store {}", push.node.id(), push.shard, cause);
         ShardPush next = null;
+        boolean incomplete;
         synchronized (this) {
+            // Failures are handled in any order, so the push may no longer be current.
+            incomplete = sent.hashes == null && push.consumedCount > 0;
             if (isCurrent(push)) {
                 fullCount += ShardException.of(cause).failure() == ShardFailure.DISK_FULL ? 1 : 0;
                 next = replace(push);
                 if (next != null) {
                     sent.cellSent(next);
-                } else if (sent.hashes == null && push.consumedCount > 0) {
-                    lost.add(push);
                 }
             }
             cellEnded(push, sent, false);
@@ -328,6 +318,8 @@ final class ChunkPush {
         push.abort();
         if (next != null) {
             sendCell(next, sent);
+        } else if (incomplete) {
+            lost.add(push);
         }
     }
 
@@ -339,15 +331,16 @@ final class ChunkPush {
         ShardPush next;
         SentStripe first = null;
         boolean idle;
+        boolean incomplete;
         synchronized (this) {
-            if (!isCurrent(push) || (liveCount <= quorum && stripeCount > 0)) {
+            boolean usable = stripeCount > 0 || push.backlog.hasProgressed();
+            if (!isCurrent(push) || (liveCount <= quorum && usable)) {
                 return;
             }
             idle = push.consumedCount == push.sentCount;
             next = replace(push);
-            if (push.consumedCount > 0) {
-                lost.add(push);
-            } else if (next != null && stripeCount > 0) {
+            incomplete = push.consumedCount > 0;
+            if (next != null && stripeCount > 0) {
                 first = inFlight.getFirst();
                 first.cellSent(next);
             }
@@ -357,6 +350,8 @@ final class ChunkPush {
         }
         if (next != null && first != null) {
             sendCell(next, first);
+        } else if (incomplete) {
+            lost.add(push);
         }
     }
 

@@ -6,10 +6,11 @@ import java.util.concurrent.TimeUnit;
  * Tracks how far one node is behind a writer's other nodes. Its backlog is the memory of the
  * stripes that the write quorum has consumed and this node has not.
  *
- * <p>Writers wait for a node that is too far behind, so that a slow node loses no shard. Once they
- * have waited for the grace period without any progress, the node is stalled: it gets no more
- * shards until it consumes a piece or its requests have ended. Waiting is counted in short ticks,
- * so a pause of this process does not count against the node. Thread-safe.
+ * <p>Writers wait for a node that is too far behind, so that a slow node loses no shard. The node
+ * catches up by consuming a piece that leaves its backlog within the limit, or when its requests
+ * have ended. Once writers have waited for the grace period, it is stalled, and gets no more shards
+ * until it catches up. Nodes that are equally slow have no backlog. Waiting is counted in short
+ * ticks, so a pause of this process does not count against the node. Thread-safe.
  */
 final class NodeBacklog {
     static final long TICK_MS = 100;
@@ -20,6 +21,7 @@ final class NodeBacklog {
     private final long graceNanos;
     private volatile long bytes;
     private volatile boolean stalled;
+    private volatile boolean progressed;
     private boolean awaited;
     private long lastTickNanos;
     private long waitedNanos;
@@ -31,6 +33,11 @@ final class NodeBacklog {
 
     boolean isStalled() {
         return stalled;
+    }
+
+    /** Returns whether the node has consumed a piece since writers began to wait for it. */
+    boolean hasProgressed() {
+        return progressed;
     }
 
     synchronized void add(long stripeBytes) {
@@ -48,10 +55,13 @@ final class NodeBacklog {
         }
         synchronized (this) {
             bytes -= addedBytes;
-            if (consumed || bytes == 0) {
+            if (bytes == 0 || (consumed && bytes <= bytesMax)) {
+                progressed = false;
                 stalled = false;
                 awaited = false;
                 waitedNanos = 0;
+            } else if (consumed && awaited) {
+                progressed = true;
             }
             if (bytes <= bytesMax) {
                 notifyAll();

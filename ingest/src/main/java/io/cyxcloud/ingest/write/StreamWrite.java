@@ -117,7 +117,7 @@ final class StreamWrite {
         ChunkPush push = new ChunkPush(chunk, storageClass, target, chunkBytesMax, parts);
         pushes.add(push);
         unreservedBytes = chunkBytesMax;
-        var _ = nextStripe();
+        var _ = nextStripe(push);
         int segmentBytes = Math.min(sizes.firstBytes(), ChunkPlan.SEGMENT_BYTES);
         ByteBuffer encrypted = ByteBuffer.allocate(segmentBytes + ChunkGeometry.TAG_BYTES);
         int plainBytes = 0;
@@ -155,12 +155,13 @@ final class StreamWrite {
         int done = Objects.requireNonNull(stripe).append(bytes, 0, length);
         while (done < length) {
             push.send(takeStripe());
-            done += nextStripe().append(bytes, done, length - done);
+            done += nextStripe(push).append(bytes, done, length - done);
         }
     }
 
-    private Stripe nextStripe() throws InterruptedIOException {
+    private Stripe nextStripe(ChunkPush push) throws InterruptedIOException {
         assert unreservedBytes > 0;
+        push.awaitBacklogs();
         int bytes =
                 Math.min(unreservedBytes, dataShards * StripeLayout.streamCellBytes(dataShards));
         unreservedBytes -= bytes;

@@ -50,9 +50,14 @@ class ChunkSizingTest {
     void onlyASlowClientGetsSmallerChunks() {
         ChunkSizing sizing = ChunkSizing.Adaptive.DEFAULT;
         ChunkSizes planned = sizing.sizes(9_000_001, 64 << 20);
-        assertThat(sizing.forClientSpeed(planned, 9_999)).isEqualTo(planned);
-        assertThat(sizing.forClientSpeed(planned, 10_000))
-                .isEqualTo(new ChunkSizes(1 << 20, 8 << 20));
+        assertThat(sizing.forClientSpeed(planned, 0)).isEqualTo(planned);
+        assertThat(sizing.forClientSpeed(planned, 3_333)).isEqualTo(planned);
+        assertThat(sizing.forClientSpeed(planned, 3_334)).isEqualTo(ChunkSizes.uniform(8 << 20));
+        // 110 KiB/s
+        assertThat(sizing.forClientSpeed(planned, 9_309)).isEqualTo(ChunkSizes.uniform(2 << 20));
+        assertThat(sizing.forClientSpeed(planned, 99_000)).isEqualTo(ChunkSizes.uniform(1 << 20));
+        assertThat(sizing.forClientSpeed(sizing.sizes(-1, 64 << 20), 1_000))
+                .isEqualTo(new ChunkSizes(4 << 20, 16 << 20));
         assertThat(new ChunkSizing.Fixed(4 << 20).forClientSpeed(planned, 10_000))
                 .isEqualTo(planned);
     }

@@ -1,0 +1,45 @@
+package io.cyxcloud.ingest.write;
+
+import io.cyxcloud.ingest.shards.ShardFailureReporter;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Collects the shards that were lost in the middle of a chunk, and reports each one once, but not
+ * before the chunk is durable. Thread-safe.
+ */
+final class LostShards {
+    private final ShardFailureReporter reports;
+    private final List<ShardPush> lost = new ArrayList<>();
+    private boolean durable;
+
+    LostShards(ShardFailureReporter reports) {
+        this.reports = reports;
+    }
+
+    /** Records a loss. May append to the log. */
+    void add(ShardPush push) {
+        synchronized (this) {
+            if (lost.contains(push)) {
+                return;
+            }
+            lost.add(push);
+            if (!durable) {
+                return;
+            }
+        }
+        reports.missing(push.shard, push.node.id());
+    }
+
+    /** Reports the losses so far. Later ones are reported when they are added. */
+    void chunkIsDurable() {
+        List<ShardPush> missing;
+        synchronized (this) {
+            durable = true;
+            missing = List.copyOf(lost);
+        }
+        for (ShardPush push : missing) {
+            reports.missing(push.shard, push.node.id());
+        }
+    }
+}
