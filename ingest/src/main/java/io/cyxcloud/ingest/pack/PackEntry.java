@@ -4,6 +4,7 @@ import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.PackLabel;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import java.util.Map;
 
 /**
@@ -12,8 +13,11 @@ import java.util.Map;
  * @param ciphertext the readable bytes are the entry; the creator of the entry keeps ownership
  */
 public record PackEntry(PackLabel label, ByteBuf ciphertext) {
-    /** The wrapped key, the numbers, an SSE-C fingerprint and the Avro framing, rounded up. */
-    private static final int LABEL_FIXED_BYTES = 192;
+    /** The numbers, the nonce prefix, an SSE-C fingerprint and the Avro framing, rounded up. */
+    private static final int LABEL_FIXED_BYTES = 112;
+
+    /** The length prefix of an Avro string below 1 MiB. */
+    private static final int TEXT_PREFIX_BYTES = 3;
 
     public PackEntry {
         if (label.lengthBytes() < 1
@@ -24,28 +28,31 @@ public record PackEntry(PackLabel label, ByteBuf ciphertext) {
         }
     }
 
-    /**
-     * Returns about the space that the entry and its label take in a pack. Text outside ASCII makes
-     * a label up to three times as large.
-     */
+    /** Returns an upper bound of the space that the entry and its label take in a pack. */
     public int sizeBytes() {
+        int size = ciphertext.readableBytes() + LABEL_FIXED_BYTES;
+        size += bytes(label.key().kekId()) + label.key().wrapped().size();
         StreamOrigin origin = label.origin();
         if (origin == null) {
-            return ciphertext.readableBytes() + LABEL_FIXED_BYTES;
+            return size;
         }
-        int chars = origin.bucket().length() + origin.key().length();
-        chars += chars(origin.headers()) + chars(origin.userMetadata()) + chars(origin.tags());
+        size += bytes(origin.bucket()) + bytes(origin.key());
+        size += bytes(origin.headers()) + bytes(origin.userMetadata()) + bytes(origin.tags());
         if (origin.encryption() instanceof Encryption.KmsEncryption named) {
-            chars += named.name().length() + named.context().length();
+            size += bytes(named.name()) + bytes(named.context());
         }
-        return ciphertext.readableBytes() + LABEL_FIXED_BYTES + chars;
+        return size;
     }
 
-    private static int chars(Map<String, String> map) {
-        int chars = 0;
+    private static int bytes(Map<String, String> map) {
+        int size = 0;
         for (Map.Entry<String, String> entry : map.entrySet()) {
-            chars += entry.getKey().length() + entry.getValue().length() + 2;
+            size += bytes(entry.getKey()) + bytes(entry.getValue());
         }
-        return chars;
+        return size;
+    }
+
+    private static int bytes(String text) {
+        return TEXT_PREFIX_BYTES + ByteBufUtil.utf8Bytes(text);
     }
 }

@@ -92,7 +92,8 @@ public final class BackgroundPacker implements AutoCloseable {
         @Override
         public void onRecords(ConsumerRecords<byte[], byte[]> records) {
             records.forEach(record -> decoder.read(record).ifPresent(this::apply));
-            if (own == null && !closed && isCaughtUp()) {
+            // A worker ends by itself only after an Error. Its successor pauses before it starts.
+            if ((own == null || !own.isAlive()) && !closed && isCaughtUp()) {
                 Map<BucketId, BucketCreated> known = buckets;
                 own = Thread.ofVirtual().name("packing").start(() -> work(known));
                 worker = own;

@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.packing;
 
+import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.PackShape;
@@ -9,27 +10,33 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.pack.PackEntry;
-import io.cyxcloud.ingest.pack.PackStore;
-import io.cyxcloud.placement.api.Metadata;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Collects versions for the next pack of one storage class and region. It stores the pack before it
- * relocates them, so a crash leaves at most a pack that nothing refers to. After a failed write it
- * ignores further versions, which the next pass finds again. Not thread-safe.
+ * relocates them, so a crash leaves at most a pack that nothing refers to. If the storage class
+ * cannot be written, it ignores further versions. Any other failed write skips only the versions of
+ * that pack. The next pass finds them again. Not thread-safe.
  */
 final class PackBatch {
+    /** Writes a pack and returns one body per entry. */
+    interface Writer {
+        List<ObjectBody.Packed> write(StorageClass storageClass, List<PackEntry> entries)
+                throws InterruptedIOException;
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(PackBatch.class);
 
     private final StorageClass storageClass;
     private final int packBytesMax;
-    private final PackStore store;
-    private final Metadata metadata;
+    private final Writer writer;
+    private final Function<List<RelocateData>, List<ObjectReply>> relocator;
     private final PackerCounts counts;
     private final List<StoredVersion> versions = new ArrayList<>();
     private final List<PackEntry> entries = new ArrayList<>();
@@ -39,13 +46,13 @@ final class PackBatch {
     PackBatch(
             StorageClass storageClass,
             int packBytesMax,
-            PackStore store,
-            Metadata metadata,
+            Writer writer,
+            Function<List<RelocateData>, List<ObjectReply>> relocator,
             PackerCounts counts) {
         this.storageClass = storageClass;
         this.packBytesMax = packBytesMax;
-        this.store = store;
-        this.metadata = metadata;
+        this.writer = writer;
+        this.relocator = relocator;
         this.counts = counts;
     }
 
@@ -76,13 +83,31 @@ final class PackBatch {
             return;
         }
         try {
-            relocate(store.write(storageClass, entries));
-        } catch (IngestException e) {
-            fail(String.valueOf(e.getMessage()));
+            List<ObjectBody.Packed> bodies = write();
+            if (!bodies.isEmpty()) {
+                relocate(bodies);
+            }
         } finally {
             versions.clear();
             entries.clear();
             sizeBytes = 0;
+        }
+    }
+
+    /** Returns the bodies in the new pack, or none if it could not be written. */
+    private List<ObjectBody.Packed> write() throws InterruptedIOException {
+        try {
+            return writer.write(storageClass, entries);
+        } catch (LogUnavailableException e) {
+            throw e; // No other pack can be written either.
+        } catch (RuntimeException e) {
+            failed = e instanceof IngestException;
+            counts.failures().increment();
+            LOG.warn(
+                    "cannot write a {} pack; retrying later: {}",
+                    storageClass.label(),
+                    e.toString());
+            return List.of();
         }
     }
 
@@ -94,16 +119,10 @@ final class PackBatch {
                     versions.get(i).relocateTo(new CommandId(UUID.randomUUID()), bodies.get(i)));
         }
         // A rejection means that the version changed meanwhile. Its entry is then garbage.
-        for (ObjectReply reply : metadata.relocate(commands)) {
+        for (ObjectReply reply : relocator.apply(commands)) {
             if (!(reply instanceof ObjectReply.ObjectRejected)) {
                 counts.versions().increment();
             }
         }
-    }
-
-    private void fail(String reason) {
-        failed = true;
-        counts.failures().increment();
-        LOG.warn("cannot write a {} pack; retrying later: {}", storageClass.label(), reason);
     }
 }

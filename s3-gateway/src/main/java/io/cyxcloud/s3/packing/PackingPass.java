@@ -4,6 +4,7 @@ import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.PackLabel;
+import io.cyxcloud.events.object.PackShape;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.query.CompactionReason;
 import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
@@ -15,7 +16,6 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.WrappedKey;
-import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.pack.PackEntry;
 import io.cyxcloud.ingest.pack.PackStore;
 import io.cyxcloud.placement.api.Metadata;
@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,9 +44,13 @@ final class PackingPass {
     private static final Logger LOG = LoggerFactory.getLogger(PackingPass.class);
     private static final int VERSIONS_PER_PAGE = 1000;
     private static final int PACKS_PER_PAGE = 100;
+    private static final int MERGED_PACKS_MAX = 1000;
 
     /** Bounds the members that are fetched at once, unless one pack has more. */
-    private static final int MEMBERS_PER_QUERY = 1000;
+    private static final int MEMBERS_PER_QUERY = PackShape.ENTRIES_MAX;
+
+    /** One byte with its tag, and the wrapped key and nonce prefix in its label. */
+    private static final int ENTRY_BYTES_MIN = 85;
 
     /** Lets the relocations of the previous pass reach the chunk partitions. */
     private static final long SETTLE_MS = 3_000;
@@ -175,7 +180,7 @@ final class PackingPass {
             for (PackCandidate other : waiting) {
                 sizeBytes += other.location().lengthBytes();
             }
-            if (sizeBytes >= config.packBytesMax() || waiting.size() == MEMBERS_PER_QUERY) {
+            if (sizeBytes >= config.packBytesMax() || waiting.size() == MERGED_PACKS_MAX) {
                 compact(waiting);
                 waiting.clear();
             }
@@ -206,22 +211,32 @@ final class PackingPass {
 
     /** Adds all versions in these packs to new ones. */
     private void compact(List<PackCandidate> packs) throws IOException, InterruptedException {
-        List<PackCandidate> group = new ArrayList<>();
-        int memberCount = 0;
-        for (PackCandidate pack : packs) {
-            if (!batch(pack.location().placementRules()).hasFailed()) {
-                group.add(pack);
-                memberCount += Math.max(1, pack.ownerCount());
-            }
-            if (memberCount >= MEMBERS_PER_QUERY) {
+        for (List<PackCandidate> group : groups(packs)) {
+            group.removeIf(pack -> batch(pack.location().placementRules()).hasFailed());
+            if (!group.isEmpty()) {
                 compactGroup(group);
-                group.clear();
+            }
+        }
+    }
+
+    /**
+     * Splits packs into the groups whose members are fetched together. A pack's length bounds its
+     * entries; its owner count does not, because it omits the versions in the history.
+     */
+    static List<List<PackCandidate>> groups(List<PackCandidate> packs) {
+        List<List<PackCandidate>> groups = new ArrayList<>();
+        long memberCount = 0;
+        for (PackCandidate pack : packs) {
+            int entriesMax = Math.ceilDiv(pack.location().lengthBytes(), ENTRY_BYTES_MIN);
+            int added = Math.max(entriesMax, pack.ownerCount()); // Restored versions share entries.
+            if (groups.isEmpty() || memberCount + added > MEMBERS_PER_QUERY) {
+                groups.add(new ArrayList<>());
                 memberCount = 0;
             }
+            groups.getLast().add(pack);
+            memberCount += added;
         }
-        if (!group.isEmpty()) {
-            compactGroup(group);
-        }
+        return groups;
     }
 
     private void compactGroup(List<PackCandidate> packs) throws IOException, InterruptedException {
@@ -244,12 +259,12 @@ final class PackingPass {
         List<byte[]> ciphertexts;
         try {
             ciphertexts = store.ciphertexts(pack.location(), bodies);
-        } catch (IngestException e) {
+        } catch (RuntimeException e) {
             if (unreadable.size() < REWRITTEN_MAX) {
                 unreadable.add(pack.pack());
             }
             counts.failures().increment();
-            LOG.warn("cannot compact pack {}; retrying later: {}", pack.pack(), e.getMessage());
+            LOG.warn("cannot compact pack {}; retrying later: {}", pack.pack(), e.toString());
             return;
         }
         PackBatch batch = batch(pack.location().placementRules());
@@ -260,18 +275,27 @@ final class PackingPass {
 
     private void add(PackBatch batch, StoredVersion stored, WrappedKey key, byte[] ciphertext)
             throws IOException {
-        ObjectVersion version = stored.row().version();
-        StreamOrigin origin = null; // salvage must not bring back what only history needs
-        if (stored.removedMs() == 0) {
-            BucketCreated bucket = buckets.get(stored.bucket());
-            if (bucket == null) {
-                return;
-            }
-            origin = StreamOrigin.of(bucket.name(), stored.key(), version);
+        BucketCreated bucket = buckets.get(stored.bucket());
+        if (bucket == null && stored.removedMs() == 0) {
+            return;
         }
-        int lengthBytes = Math.toIntExact(version.sizeBytes());
-        PackLabel label = new PackLabel(origin, key, lengthBytes, version.modifiedMs());
+        PackLabel label = label(stored, bucket == null ? null : bucket.name(), key);
         batch.add(stored, new PackEntry(label, Unpooled.wrappedBuffer(ciphertext)));
+    }
+
+    /**
+     * Returns the label of a moved version. One in the history is named too, because a rewind can
+     * restore it without moving it. The label has the time of the write, not of the move, so that
+     * salvage does not prefer it to a newer version.
+     *
+     * @param bucket the bucket's name; null if it was deleted
+     */
+    static PackLabel label(StoredVersion stored, @Nullable String bucket, WrappedKey key) {
+        ObjectVersion version = stored.row().version();
+        StreamOrigin origin =
+                bucket == null ? null : StreamOrigin.of(bucket, stored.key(), version);
+        return new PackLabel(
+                origin, key, Math.toIntExact(version.sizeBytes()), version.modifiedMs());
     }
 
     private static ObjectBody.Packed packed(StoredVersion member) {
@@ -280,7 +304,14 @@ final class PackingPass {
 
     private PackBatch batch(StorageClass rules) {
         return batches.computeIfAbsent(
-                rules, _ -> new PackBatch(rules, config.packBytesMax(), store, metadata, counts));
+                rules,
+                _ ->
+                        new PackBatch(
+                                rules,
+                                config.packBytesMax(),
+                                store::write,
+                                metadata::relocate,
+                                counts));
     }
 
     private void flush() throws IOException {

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.object.PackLabel;
+import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.query.PackCandidate;
+import io.cyxcloud.events.query.StoredVersion;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StreamId;
@@ -13,7 +16,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Tests which small packs are merged. */
+/** Tests which packs are merged and fetched together, and how entries are labelled. */
 class PackingPassTest {
     @Test
     void aLonePackIsNeverRewritten() {
@@ -44,6 +47,31 @@ class PackingPassTest {
             assertThat(packs).hasSizeLessThan(12);
         }
         assertThat(writtenBytes).isLessThan(12L * objects * objectBytes);
+    }
+
+    @Test
+    void packsWithFewOwnersButRoomForMuchHistoryAreFetchedAlone() {
+        List<PackCandidate> packs =
+                List.of(pack(100), pack(20_000), pack(800_000), pack(800_000), pack(100));
+
+        assertThat(PackingPass.groups(packs))
+                .containsExactly(
+                        packs.subList(0, 2),
+                        packs.subList(2, 3),
+                        packs.subList(3, 4),
+                        packs.subList(4, 5));
+    }
+
+    @Test
+    void aVersionInTheHistoryKeepsItsNameAndTheTimeOfItsWrite() {
+        StoredVersion removed = PackBatchTest.version("key", 9_000);
+
+        PackLabel label = PackingPass.label(removed, "bucket", PackBatchTest.KEY);
+
+        assertThat(label.origin())
+                .isEqualTo(StreamOrigin.of("bucket", "key", removed.row().version()));
+        assertThat(label.atMs()).isEqualTo(removed.row().modifiedMs());
+        assertThat(PackingPass.label(removed, null, PackBatchTest.KEY).origin()).isNull();
     }
 
     private static PackCandidate pack(int lengthBytes) {

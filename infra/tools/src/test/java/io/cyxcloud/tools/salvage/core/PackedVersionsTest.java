@@ -39,7 +39,7 @@ class PackedVersionsTest {
     }
 
     @Test
-    void skipsEntriesOfHistoryAndThoseInTheLog() {
+    void skipsEntriesOfDeletedBucketsAndThoseInTheLog() {
         var _ = add(null, 1, 100);
         Packed logged = add(ORIGIN, 2, 200);
 
