@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.processor.Cancellable;
 import org.apache.kafka.streams.processor.PunctuationType;
 import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
@@ -66,6 +67,10 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     private ProcessorContext<byte[], byte[]> context;
     private RepairTable table;
     private boolean budgetFreed;
+    private long rowCount;
+
+    /** Null while the table is empty, because Kafka Streams commits after every punctuation. */
+    private @Nullable Cancellable ticks;
 
     @SuppressWarnings("NullAway.Init") // init() runs before process()
     RepairProcessor(
@@ -90,8 +95,23 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         cluster = RepairCluster.over(map.get());
         // the same instance is initialized again after an aborted transaction
         releaseReservations();
+        stopTicks();
+        rowCount = 0;
         table.forEach((chunk, row) -> resume(chunk, row, taskContext.currentSystemTimeMs()));
-        var _ = taskContext.schedule(TICK, PunctuationType.WALL_CLOCK_TIME, this::tick);
+    }
+
+    private void countRows(int change) {
+        rowCount += change;
+        if (rowCount > 0 && ticks == null) {
+            ticks = context.schedule(TICK, PunctuationType.WALL_CLOCK_TIME, this::tick);
+        }
+    }
+
+    private void stopTicks() {
+        if (ticks != null) {
+            ticks.cancel();
+            ticks = null;
+        }
     }
 
     @Override
@@ -112,6 +132,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     private void resume(ChunkId chunk, RepairRow stored, long nowMs) {
         RepairRow row = RepairFold.withoutFutureTimes(stored, limits, nowMs);
         table.replace(chunk, stored, row);
+        countRows(1);
         RepairScheduled command = row.inFlight();
         if (command != null) {
             synchronized (load) {
@@ -154,6 +175,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
 
     private void updateRow(ChunkId chunk, @Nullable RepairRow before, @Nullable RepairRow after) {
         table.replace(chunk, before, after);
+        countRows((after == null ? 0 : 1) - (before == null ? 0 : 1));
         if (after == null || after.inFlight() == null) {
             synchronized (load) {
                 budgetFreed |= taskLoad.end(chunk);
@@ -168,6 +190,9 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         }
         expireLeases(nowMs); // first, because expired commands may hold the whole budget
         scheduleDue(nowMs, DECISIONS_PER_TICK_MAX);
+        if (rowCount == 0) {
+            stopTicks();
+        }
     }
 
     /**

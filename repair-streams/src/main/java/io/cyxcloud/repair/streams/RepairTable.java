@@ -9,6 +9,7 @@ import io.cyxcloud.repair.core.Urgency;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.utils.Bytes;
@@ -63,10 +64,8 @@ final class RepairTable {
             int rank = key.get(1);
             dueFromMs[rank] = Math.min(dueFromMs[rank], key.getLong(2));
         }
-        if (after == null) {
-            store.delete(key(chunk));
-        } else if (!after.equals(before)) {
-            store.put(key(chunk), ROW.encode(after));
+        if (!Objects.equals(before, after)) {
+            store.put(key(chunk), after == null ? null : ROW.encode(after));
         }
     }
 
