@@ -171,3 +171,12 @@ groups:
           runbook: >-
             HeadObject makes a single metadata query. Use the dashboard to find the bottleneck: metadata queries,
             broker acknowledgements or gateway CPU.
+      - alert: CyxCloudPackerFailing
+        expr: increase(cyxcloud_packer_failures_total[1h]) > 0
+        for: 2h
+        labels: {severity: ticket}
+        annotations:
+          summary: "The background packer on {{ $labels.instance }} keeps failing"
+          runbook: >-
+            Until it succeeds, small objects exist only in the log, and erased objects remain in their packs. The
+            gateway's log gives the cause. Run `cyxcloud status` to check that enough nodes accept shards.

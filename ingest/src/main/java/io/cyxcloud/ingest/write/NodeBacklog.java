@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
  * Tracks how far one node is behind a writer's other nodes. Its backlog is the memory of the
  * stripes that the write quorum has consumed and this node has not.
  *
- * <p>Writers wait for a node that is too far behind, so that a slow node loses no shard. The node
+ * <p>Writers wait for a node that is too far behind, so that a brief delay loses no shard. The node
  * catches up by consuming a piece that leaves its backlog within the limit, or when its requests
  * have ended. Once writers have waited for the grace period, it is stalled, and gets no more shards
  * until it catches up. Nodes that are equally slow have no backlog. Waiting is counted in short
