@@ -7,8 +7,8 @@ import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.logcopy.Archive;
-import io.cyxcloud.server.logcopy.core.ExportManifest;
+import io.cyxcloud.server.backup.BackupStore;
+import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.process.ChildProcess;
@@ -144,7 +144,7 @@ public final class DevCluster implements AutoCloseable {
      * @param reports called after each step
      * @return the manifest of the last step
      */
-    public ExportManifest importLog(Archive archive, Consumer<LogImport.Progress> reports)
+    public StepManifest importLog(BackupStore archive, Consumer<LogImport.Progress> reports)
             throws Exception {
         startBrokers();
         return new LogImport(config.kafka(), archive, reports).run();

@@ -33,11 +33,6 @@ final class DevPlan {
     /** Lower than for a standalone gateway, because the nodes share its memory. */
     private static final String BYTES_IN_FLIGHT = "128MiB";
 
-    /** Number of nodes that keep a copy of the log, each in a different datacenter. */
-    private static final int LOG_COPIES = 3;
-
-    private static final String LOG_COPY_MAX = "1GiB";
-
     private final ConfigLoader base;
     private final DevDirectory directory;
     private final DevPorts ports;
@@ -225,9 +220,6 @@ final class DevPlan {
                                 .set("node.dataDir", directory.node(id).toString(), ORIGIN)
                                 .set("node.capacity", String.valueOf(capacity), ORIGIN)
                                 .setIfAbsent("node.diskFreeMin", String.valueOf(freeMin));
-                if (i == 0 && dc < LOG_COPIES) {
-                    config.setIfAbsent("node.logCopyMax", LOG_COPY_MAX);
-                }
                 nodes.add(
                         new RoleSpec(
                                 id, RoleKind.NODE, withCertificate(config, PeerRole.NODE, id)));

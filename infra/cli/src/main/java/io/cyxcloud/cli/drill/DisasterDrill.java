@@ -14,10 +14,10 @@ import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.PlacementSection;
 import io.cyxcloud.server.format.DataFormat;
-import io.cyxcloud.server.logcopy.Archive;
-import io.cyxcloud.server.logcopy.ArchiveDirectory;
-import io.cyxcloud.server.logcopy.LogExport;
-import io.cyxcloud.server.logcopy.core.ExportManifest;
+import io.cyxcloud.server.backup.BackupStore;
+import io.cyxcloud.server.backup.DirectoryBackupStore;
+import io.cyxcloud.server.backup.LogExport;
+import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.tools.salvage.DirectoryTarget;
@@ -59,7 +59,7 @@ public final class DisasterDrill {
     private final ConfigLoader settings;
     private final Path data;
     private final Path scratch;
-    private final Archive archive;
+    private final BackupStore archive;
     private final int objectCount;
     private final Consumer<String> progress;
 
@@ -74,7 +74,7 @@ public final class DisasterDrill {
     public DisasterDrill(
             ConfigLoader settings,
             Path scratch,
-            Archive archive,
+            BackupStore archive,
             int objectCount,
             Consumer<String> progress) {
         this.data = scratch.resolve("data");
@@ -93,7 +93,7 @@ public final class DisasterDrill {
     private record Baseline(
             DrillObjects objects,
             DrillObjects late,
-            ExportManifest exported,
+            StepManifest exported,
             List<PartitionDigest> digests) {}
 
     /** Runs the drill. */
@@ -115,7 +115,7 @@ public final class DisasterDrill {
         long recoveryStartNs = System.nanoTime();
         try (DevCluster cluster = DevCluster.prepare(settings, progress);
                 S3Bucket bucket = bucket(cluster)) {
-            ExportManifest last = cluster.importLog(archive, _ -> {});
+            StepManifest last = cluster.importLog(archive, _ -> {});
             final long importedMs = sinceMs(recoveryStartNs);
             progress.accept(
                     "imported %,d records in %d ms".formatted(last.recordsSoFar(), importedMs));
@@ -147,7 +147,7 @@ public final class DisasterDrill {
     private Baseline write(DevCluster cluster, S3Bucket bucket) throws Exception {
         bucket.create();
         DrillObjects objects = new DrillObjects();
-        ExportManifest exported;
+        StepManifest exported;
         try (LogExport export = new LogExport(access(cluster), archive, _ -> {})) {
             objects.write(bucket, "first", objectCount / 2);
             var _ = export.run();
@@ -188,7 +188,7 @@ public final class DisasterDrill {
 
     /** Exports the new brokers' log to a new location. */
     private void exportAgain(DevCluster cluster) throws IOException, InterruptedException {
-        Archive newArchive = new ArchiveDirectory(scratch.resolve("export-after"));
+        BackupStore newArchive = new DirectoryBackupStore(scratch.resolve("export-after"));
         try (LogExport export = new LogExport(access(cluster), newArchive, _ -> {})) {
             var _ = export.run();
         }
@@ -216,7 +216,7 @@ public final class DisasterDrill {
                 .run(end);
     }
 
-    private static ReplayEnd replayEndAfter(ExportManifest exported) {
+    private static ReplayEnd replayEndAfter(StepManifest exported) {
         List<AppliedPosition> positions = new ArrayList<>();
         exported.endOffsets()
                 .forEach((topic, ends) -> {

@@ -4,7 +4,7 @@ import io.cyxcloud.cli.log.LogCommand;
 import io.cyxcloud.cli.options.ConfigOptions;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.json.EventJson;
-import io.cyxcloud.server.logcopy.Archive;
+import io.cyxcloud.server.backup.BackupStore;
 import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.server.process.LogSetup;
 import java.io.PrintWriter;
@@ -74,7 +74,7 @@ public final class DrCommand {
                 keptDirectory == null ? Files.createTempDirectory("cyxcloud-drill") : keptDirectory;
         LogSetup.toFile(scratch.resolve("drill.log"));
         try {
-            Archive archive =
+            BackupStore archive =
                     LogCommand.archive(
                             exportLocation == null
                                     ? scratch.resolve("export").toString()

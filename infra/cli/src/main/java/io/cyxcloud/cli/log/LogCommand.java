@@ -5,10 +5,10 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.logcopy.Archive;
-import io.cyxcloud.server.logcopy.LogExport;
-import io.cyxcloud.server.logcopy.ManifestChain;
-import io.cyxcloud.server.logcopy.core.ExportManifest;
+import io.cyxcloud.server.backup.BackupStore;
+import io.cyxcloud.server.backup.LogExport;
+import io.cyxcloud.server.backup.ManifestChain;
+import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.tools.archive.ArchiveLocation;
 import io.cyxcloud.tools.archive.LogImport;
 import java.io.IOException;
@@ -72,13 +72,13 @@ public final class LogCommand {
             @Mixin BrokerOptions broker)
             throws IOException, InterruptedException {
         KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("log"));
-        Archive archive = archive(location);
+        BackupStore archive = archive(location);
         PrintWriter out = spec.commandLine().getOut();
         while (true) {
             try (LogExport export =
                     new LogExport(
                             kafka, archive, manifest -> print(LogReport.step(manifest, json)))) {
-                Optional<ExportManifest> manifest = export.run();
+                Optional<StepManifest> manifest = export.run();
                 if (manifest.isEmpty() && !follow && !json) {
                     print("nothing new since the last export");
                 }
@@ -117,7 +117,7 @@ public final class LogCommand {
             @Mixin BrokerOptions broker)
             throws IOException, InterruptedException {
         try {
-            ExportManifest last =
+            StepManifest last =
                     new LogImport(
                                     broker.awaitBroker("log").kafka(),
                                     archive(location),
@@ -146,7 +146,7 @@ public final class LogCommand {
             @Option(names = "--json", description = "Print the last step as JSON.") boolean json)
             throws IOException {
         ManifestChain chain = new ManifestChain(archive(location));
-        ExportManifest last = chain.lastConsistent();
+        StepManifest last = chain.lastConsistent();
         chain.scan(
                 last,
                 (manifest, records) -> {
@@ -164,7 +164,7 @@ public final class LogCommand {
     }
 
     /** Opens the archive at a location given on the command line. */
-    public static Archive archive(String location) {
+    public static BackupStore archive(String location) {
         return ArchiveLocation.open(location);
     }
 

@@ -1,7 +1,7 @@
 package io.cyxcloud.cli.log;
 
 import io.cyxcloud.server.json.EventJson;
-import io.cyxcloud.server.logcopy.core.ExportManifest;
+import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.tools.archive.LogImport;
 import java.time.Instant;
 import java.util.Locale;
@@ -11,7 +11,7 @@ final class LogReport {
     private LogReport() {}
 
     /** Formats one exported step. */
-    static String step(ExportManifest manifest, boolean json) {
+    static String step(StepManifest manifest, boolean json) {
         return json
                 ? EventJson.render(manifest).toString()
                 : String.format(
@@ -38,12 +38,12 @@ final class LogReport {
     }
 
     /** Formats the result of an import. */
-    static String imported(ExportManifest last) {
+    static String imported(StepManifest last) {
         return "the log is restored to " + time(last) + "; start the other roles";
     }
 
     /** Formats the result of a successful verification. */
-    static String verified(ExportManifest last) {
+    static String verified(StepManifest last) {
         return String.format(
                 Locale.ROOT,
                 "intact: %d steps, %,d records, complete as of %s",
@@ -52,7 +52,7 @@ final class LogReport {
                 time(last));
     }
 
-    private static Instant time(ExportManifest manifest) {
+    private static Instant time(StepManifest manifest) {
         return Instant.ofEpochMilli(manifest.createdMs());
     }
 }

@@ -90,7 +90,6 @@ class PackingIT {
                         "ingest.packEvery=500ms",
                         "placement.horizon=2s",
                         "repair.grace=1s",
-                        "node.logCopyMax=0",
                         "cluster.regions=eu-test-1=dc1+dc2");
         objects = new TestBucketClient(cluster, BUCKET, 4);
         s3 = objects.client();

@@ -10,7 +10,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.runtime.KafkaEmittedOffsets;
 import io.cyxcloud.server.broker.RetentionBackstop;
-import io.cyxcloud.server.logcopy.ArchiveDirectory;
+import io.cyxcloud.server.backup.DirectoryBackupStore;
 import io.cyxcloud.server.quarantine.QuarantineLog;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.TestBroker;
@@ -148,7 +148,7 @@ class ForeignRecordsAndClockIT {
                 TestBroker.start(Files.createDirectory(directory.resolve("other")))) {
             String bootstrap = other.kafka().bootstrapServers();
             var _ =
-                    new LogImport(other.kafka(), new ArchiveDirectory(Path.of(export)), _ -> {})
+                    new LogImport(other.kafka(), new DirectoryBackupStore(Path.of(export)), _ -> {})
                             .run();
             KafkaAccess imported = KafkaAccess.of(bootstrap);
             assertThat(new KafkaEmittedOffsets(imported).clusterMap().nodes()).hasSize(14);

@@ -10,8 +10,8 @@ import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.server.logcopy.ArchiveDirectory;
-import io.cyxcloud.server.logcopy.ManifestChain;
+import io.cyxcloud.server.backup.DirectoryBackupStore;
+import io.cyxcloud.server.backup.ManifestChain;
 import io.cyxcloud.testkit.cluster.Commands;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -103,7 +103,7 @@ class DisasterIT {
     }
 
     private static List<LoggedRecord> records(Path export) throws IOException {
-        ManifestChain chain = new ManifestChain(new ArchiveDirectory(export));
+        ManifestChain chain = new ManifestChain(new DirectoryBackupStore(export));
         List<LoggedRecord> records = new ArrayList<>();
         chain.scan(chain.lastConsistent(), (_, step) -> records.addAll(step));
         return records;

@@ -6,15 +6,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.logcopy.Archive;
-import io.cyxcloud.server.logcopy.ArchiveDirectory;
-import io.cyxcloud.server.logcopy.LogExport;
-import io.cyxcloud.server.logcopy.ManifestChain;
-import io.cyxcloud.server.logcopy.core.ExportManifest;
+import io.cyxcloud.server.backup.BackupStore;
+import io.cyxcloud.server.backup.DirectoryBackupStore;
+import io.cyxcloud.server.backup.LogExport;
+import io.cyxcloud.server.backup.ManifestChain;
+import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestCluster;
-import io.cyxcloud.tools.archive.ArchiveBucket;
+import io.cyxcloud.tools.archive.BucketBackupStore;
 import io.cyxcloud.tools.archive.LogImport;
 import io.cyxcloud.tools.transfer.S3Bucket;
 import io.cyxcloud.tools.transfer.S3Endpoint;
@@ -52,8 +52,8 @@ class LogExportIT {
                         S3Endpoint.keyPair(root.accessKey(), root.secret()),
                         BUCKET)) {
             bucket.create();
-            Archive archive = new ArchiveBucket(bucket, "a b/");
-            List<ExportManifest> steps = new ArrayList<>();
+            BackupStore archive = new BucketBackupStore(bucket, "a b/");
+            List<StepManifest> steps = new ArrayList<>();
             for (int run = 0; run < 2; run++) {
                 // A new exporter for each run, as separate processes would have.
                 try (LogExport export =
@@ -65,7 +65,7 @@ class LogExportIT {
             long[] read = {0};
             chain.scan(chain.lastConsistent(), (_, records) -> read[0] += records.size());
             assertThat(read[0]).isPositive().isEqualTo(steps.getLast().recordsSoFar());
-            assertThat(archive.create(ExportManifest.manifestName(1), new byte[1])).isFalse();
+            assertThat(archive.create(StepManifest.manifestName(1), new byte[1])).isFalse();
             assertThatThrownBy(() -> new LogImport(kafka, archive, _ -> {}).run())
                     .hasMessageContaining("has the state of another log")
                     .hasMessageContaining("can only be imported into new brokers");
@@ -97,7 +97,7 @@ class LogExportIT {
             assertThat(export.join(STEP_TIMEOUT)).as("%s", output).isTrue();
         }
         assertThat(
-                        new ManifestChain(new ArchiveDirectory(directory.resolve("followed")))
+                        new ManifestChain(new DirectoryBackupStore(directory.resolve("followed")))
                                 .lastConsistent()
                                 .number())
                 .isGreaterThan(1);

@@ -9,9 +9,9 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.logcopy.ArchiveDirectory;
-import io.cyxcloud.server.logcopy.SampleExport;
-import io.cyxcloud.server.logcopy.core.ExportManifest;
+import io.cyxcloud.server.backup.DirectoryBackupStore;
+import io.cyxcloud.server.backup.SampleExport;
+import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.testkit.cluster.TestBroker;
 import io.cyxcloud.tools.archive.LogImport;
 import java.nio.file.Files;
@@ -46,7 +46,8 @@ class LogImportIT {
     /** Imports into existing empty topics, as after {@code topics create}. */
     @Test
     void anImportKeepsOffsetsAndTimes() throws Exception {
-        SampleExport export = new SampleExport(new ArchiveDirectory(directory.resolve("export")));
+        SampleExport export =
+                new SampleExport(new DirectoryBackupStore(directory.resolve("export")));
         var _ = export.add(1, true, commands(0, 500));
         var _ = export.add(2, true, commands(500, 1_000));
         var _ = importLog();
@@ -69,7 +70,8 @@ class LogImportIT {
 
     @Test
     void rejectsRemainsOfInterruptedImport() throws Exception {
-        SampleExport export = new SampleExport(new ArchiveDirectory(directory.resolve("export")));
+        SampleExport export =
+                new SampleExport(new DirectoryBackupStore(directory.resolve("export")));
         var _ = export.add(1, true, commands(0, 500));
         Path second =
                 directory
@@ -89,9 +91,11 @@ class LogImportIT {
         }
     }
 
-    private ExportManifest importLog() throws Exception {
+    private StepManifest importLog() throws Exception {
         return new LogImport(
-                        broker.kafka(), new ArchiveDirectory(directory.resolve("export")), _ -> {})
+                        broker.kafka(),
+                        new DirectoryBackupStore(directory.resolve("export")),
+                        _ -> {})
                 .run();
     }
 

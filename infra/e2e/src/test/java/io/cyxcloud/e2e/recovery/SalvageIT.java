@@ -9,9 +9,8 @@ import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.server.logcopy.ArchiveDirectory;
-import io.cyxcloud.server.logcopy.LogCopy;
-import io.cyxcloud.server.logcopy.ManifestChain;
+import io.cyxcloud.server.backup.DirectoryBackupStore;
+import io.cyxcloud.server.backup.ManifestChain;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestCluster;
@@ -55,7 +54,7 @@ class SalvageIT {
     private static final int SMALL_OBJECTS = 200;
     private static final int INLINE_MAX = 16 << 10;
     private static final PathMatcher LOG_COPY =
-            FileSystems.getDefault().getPathMatcher("glob:**/" + LogCopy.DIRECTORY + "/*");
+            FileSystems.getDefault().getPathMatcher("glob:**/" + "log-copy" + "/*");
 
     @TempDir private Path copy;
     private final Random random = new Random(7);
@@ -209,7 +208,7 @@ class SalvageIT {
     private static long committed(Path copy) throws IOException {
         AvroCodec<ObjectEvent> codec = AvroCodec.forEvents(ObjectEvent.class);
         LongAdder count = new LongAdder();
-        ManifestChain chain = new ManifestChain(new ArchiveDirectory(copy));
+        ManifestChain chain = new ManifestChain(new DirectoryBackupStore(copy));
         chain.scan(
                 chain.lastConsistent(),
                 (_, records) ->
@@ -247,7 +246,7 @@ class SalvageIT {
             return tree.filter(Files::isRegularFile)
                     .filter(file ->
                             file.toString().endsWith(".seg")
-                                    || file.toString().contains(LogCopy.DIRECTORY))
+                                    || file.toString().contains("log-copy"))
                     .toList();
         }
     }

@@ -12,6 +12,8 @@ import java.util.Map;
  */
 public record CyxConfig(
         @Doc("connection to Kafka, which holds the event log; used by every role") Kafka kafka,
+        @Doc("checkpoints, archive and truncation of the log; used by the metadata instances")
+                LogConfig log,
         @Doc("Avro schemas of the event log; they are built in, so a registry is optional")
                 Schema schema,
         @Doc("the embedded Kafka broker that `cyxcloud broker` runs") Broker broker,
@@ -147,14 +149,7 @@ public record CyxConfig(
             @Doc("scrub period: every shard is read and verified once per period") @Default("7d")
                     Duration scrubPeriod,
             @Doc("interval at which the shards on disk are reconciled with metadata") @Default("1d")
-                    Duration reconcileEvery,
-            @Doc(
-                            "space for a copy of the event log that `cyxcloud salvage` can use, in"
-                                    + " addition to capacity; 0: no copy. Copies on three nodes are"
-                                    + " enough")
-                    @Default("0")
-                    ByteSize logCopyMax,
-            @Doc("maximum lag of the log copy") @Default("10s") Duration logCopyEvery) {}
+                    Duration reconcileEvery) {}
 
     /** Settings of a relay. */
     public record Relay(

@@ -10,7 +10,6 @@ import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.format.DataFormat;
-import io.cyxcloud.server.logcopy.LogCopy;
 import io.cyxcloud.server.metrics.NodeMeters;
 import io.cyxcloud.server.wiring.MetadataShardSource;
 import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
@@ -75,14 +74,6 @@ final class NodeRole {
             var _ = started.duplicateDetected().thenAccept(context::roleFailed);
             started.consumeCommands(context.kafka());
             parts.add(reconciliation(config, context, nodeConfig.id(), started));
-            if (node.logCopyMax().bytes() > 0) {
-                parts.add(
-                        new LogCopy(
-                                context.kafka(),
-                                directories.getFirst(),
-                                node.logCopyMax().bytes(),
-                                node.logCopyEvery()));
-            }
             meters.watch(parts.add(context.meters()), started);
             parts.add(context.healthChecks().register(node.id(), () -> readinessProblem(started)));
             return parts;

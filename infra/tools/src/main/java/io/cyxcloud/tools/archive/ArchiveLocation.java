@@ -1,8 +1,8 @@
 package io.cyxcloud.tools.archive;
 
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.logcopy.Archive;
-import io.cyxcloud.server.logcopy.ArchiveDirectory;
+import io.cyxcloud.server.backup.BackupStore;
+import io.cyxcloud.server.backup.DirectoryBackupStore;
 import io.cyxcloud.tools.transfer.S3Bucket;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
@@ -28,11 +28,11 @@ public final class ArchiveLocation {
      *
      * @throws OperatorException if a bucket is given and there are no credentials
      */
-    public static Archive open(String location) {
+    public static BackupStore open(String location) {
         return switch (TransferLocation.parse(location)) {
-            case Local(Path directory) -> new ArchiveDirectory(directory);
+            case Local(Path directory) -> new DirectoryBackupStore(directory);
             case Remote prefix ->
-                    new ArchiveBucket(bucket(prefix.bucket()), prefix.asDirectory().key());
+                    new BucketBackupStore(bucket(prefix.bucket()), prefix.asDirectory().key());
         };
     }
 

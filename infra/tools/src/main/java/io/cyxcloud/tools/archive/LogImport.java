@@ -10,9 +10,9 @@ import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.broker.TopicDefinition;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.logcopy.Archive;
-import io.cyxcloud.server.logcopy.ManifestChain;
-import io.cyxcloud.server.logcopy.core.ExportManifest;
+import io.cyxcloud.server.backup.BackupStore;
+import io.cyxcloud.server.backup.ManifestChain;
+import io.cyxcloud.server.backup.core.StepManifest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -42,7 +42,7 @@ public final class LogImport {
      * @param recordTotal the number of records in all steps
      * @param elapsed the time since the first step began
      */
-    public record Progress(ExportManifest manifest, long recordTotal, Duration elapsed) {
+    public record Progress(StepManifest manifest, long recordTotal, Duration elapsed) {
         public long recordsPerSecond() {
             return manifest.recordsSoFar() * 1_000_000_000L / Math.max(1, elapsed.toNanos());
         }
@@ -51,7 +51,7 @@ public final class LogImport {
     private static final int WRITE_TIMEOUT_MS = 60_000;
 
     private final CyxConfig.Kafka kafka;
-    private final Archive archive;
+    private final BackupStore archive;
     private final Consumer<Progress> onProgress;
     private final Map<TopicPartition, Long> next = new HashMap<>();
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
@@ -61,7 +61,7 @@ public final class LogImport {
      *
      * @param onProgress called after each step
      */
-    public LogImport(CyxConfig.Kafka kafka, Archive archive, Consumer<Progress> onProgress) {
+    public LogImport(CyxConfig.Kafka kafka, BackupStore archive, Consumer<Progress> onProgress) {
         this.kafka = kafka;
         this.archive = archive;
         this.onProgress = onProgress;
@@ -74,9 +74,9 @@ public final class LogImport {
      * @throws OperatorException if the brokers already have a log or the export is damaged; an
      *     import cannot be resumed
      */
-    public ExportManifest run() throws IOException, InterruptedException {
+    public StepManifest run() throws IOException, InterruptedException {
         ManifestChain chain = new ManifestChain(archive);
-        ExportManifest last = chain.lastConsistent();
+        StepManifest last = chain.lastConsistent();
         try (Admin admin =
                 Admin.create(
                         BrokerLink.access(kafka).with(Map.of("client.id", "cyxcloud-import")))) {
@@ -92,7 +92,7 @@ public final class LogImport {
         return last;
     }
 
-    private void write(ManifestChain chain, ExportManifest last) throws IOException {
+    private void write(ManifestChain chain, StepManifest last) throws IOException {
         KafkaProducer<byte[], byte[]> producer = producer();
         try {
             copy(chain, last, producer);
@@ -105,7 +105,7 @@ public final class LogImport {
     }
 
     private void copy(
-            ManifestChain chain, ExportManifest last, KafkaProducer<byte[], byte[]> producer)
+            ManifestChain chain, StepManifest last, KafkaProducer<byte[], byte[]> producer)
             throws IOException {
         long startNs = System.nanoTime();
         chain.scan(
@@ -145,7 +145,7 @@ public final class LogImport {
      * Pads positioned partitions to their exported end offsets, which readers compare positions
      * with.
      */
-    private void pad(ExportManifest last, KafkaProducer<byte[], byte[]> producer) {
+    private void pad(StepManifest last, KafkaProducer<byte[], byte[]> producer) {
         last.endOffsets()
                 .forEach((topic, ends) -> {
                     for (int p = 0; p < ends.size() && Topics.hasReferencedOffsets(topic); p++) {
@@ -221,7 +221,7 @@ public final class LogImport {
         }
     }
 
-    private static Map<Topic<?>, Integer> partitionCounts(ExportManifest last) {
+    private static Map<Topic<?>, Integer> partitionCounts(StepManifest last) {
         Map<String, Topic<?>> known = new HashMap<>();
         Topics.ALL.forEach(topic -> known.put(topic.name(), topic));
         Map<Topic<?>, Integer> counts = new HashMap<>();

@@ -1,11 +1,10 @@
 package io.cyxcloud.tools.salvage;
 
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.logcopy.Archive;
-import io.cyxcloud.server.logcopy.ArchiveDirectory;
-import io.cyxcloud.server.logcopy.LogCopy;
-import io.cyxcloud.server.logcopy.ManifestChain;
-import io.cyxcloud.server.logcopy.core.ExportManifest;
+import io.cyxcloud.server.backup.BackupStore;
+import io.cyxcloud.server.backup.DirectoryBackupStore;
+import io.cyxcloud.server.backup.ManifestChain;
+import io.cyxcloud.server.backup.core.StepManifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +18,7 @@ import java.util.stream.Stream;
 
 /** Finds the copies of the event log that nodes store next to their shards. */
 final class LogCopies {
-    private record Copy(Archive archive, ExportManifest last) {}
+    private record Copy(BackupStore archive, StepManifest last) {}
 
     private LogCopies() {}
 
@@ -49,7 +48,7 @@ final class LogCopies {
             throws IOException {
         List<Copy> copies = new ArrayList<>();
         for (Path directory : directories(disks)) {
-            Archive archive = new ArchiveDirectory(directory);
+            BackupStore archive = new DirectoryBackupStore(directory);
             try {
                 copies.add(new Copy(archive, new ManifestChain(archive).lastConsistent()));
             } catch (IOException | OperatorException e) {
@@ -63,7 +62,7 @@ final class LogCopies {
     private static List<Path> directories(List<Path> disks) throws IOException {
         List<Path> directories = new ArrayList<>();
         for (Path disk : disks) {
-            Path copies = disk.resolve(LogCopy.DIRECTORY);
+            Path copies = disk.resolve("log-copy");
             if (Files.isDirectory(copies)) {
                 try (Stream<Path> clusters = Files.list(copies)) {
                     directories.addAll(clusters.filter(Files::isDirectory).toList());

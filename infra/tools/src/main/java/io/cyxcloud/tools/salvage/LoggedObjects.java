@@ -10,9 +10,9 @@ import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
-import io.cyxcloud.server.logcopy.Archive;
-import io.cyxcloud.server.logcopy.ManifestChain;
-import io.cyxcloud.server.logcopy.core.ExportManifest;
+import io.cyxcloud.server.backup.BackupStore;
+import io.cyxcloud.server.backup.ManifestChain;
+import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
 import io.cyxcloud.tools.salvage.core.InlineObjectFold;
@@ -50,7 +50,7 @@ final class LoggedObjects implements AutoCloseable {
      *
      * @throws io.cyxcloud.server.error.OperatorException if the export is damaged
      */
-    static LoggedObjects read(Archive archive, ExportManifest last) throws IOException {
+    static LoggedObjects read(BackupStore archive, StepManifest last) throws IOException {
         LoggedObjects read = new LoggedObjects();
         try {
             new ManifestChain(archive).scan(last, (_, records) -> records.forEach(read::fold));

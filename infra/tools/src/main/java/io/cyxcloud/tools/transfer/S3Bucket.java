@@ -3,6 +3,8 @@ package io.cyxcloud.tools.transfer;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -79,6 +81,20 @@ public final class S3Bucket implements AutoCloseable {
             }
             throw e;
         }
+    }
+
+    /** Returns the keys that start with a prefix, in ascending order. */
+    public List<String> list(String prefix) throws IOException, InterruptedException {
+        List<String> keys = new ArrayList<>();
+        var pages =
+                s3.client().listObjectsV2Paginator(request -> request.bucket(name).prefix(prefix));
+        var _ = await(pages.contents().subscribe(object -> keys.add(object.key())), prefix);
+        return keys;
+    }
+
+    /** Deletes an object, if it exists. */
+    public void delete(String key) throws IOException, InterruptedException {
+        var _ = await(s3.client().deleteObject(request -> request.bucket(name).key(key)), key);
     }
 
     /** Writes or replaces an object. */

@@ -90,7 +90,6 @@ public final class SharedCluster implements ParameterResolver {
                         "dev.console=true",
                         "placement.lifecycleDay=1s",
                         "gateway.bucketLogEvery=1s",
-                        "node.logCopyEvery=1s",
                         "traces.endpoint=" + collector.endpoint(),
                         "traces.perMillion=1000000",
                         "notifications.targets=hook="

@@ -75,6 +75,8 @@ public final class TestCluster implements AutoCloseable {
                                 "dev.nodeCapacity=4GiB",
                                 // Bodies stay where a test put them, unless it deletes from a pack.
                                 "ingest.packAfter=1d",
+                                // The only shards are those that a test writes.
+                                "log.checkpoints=false",
                                 "ingest.packEvery=2s",
                                 "ingest.bytesInFlightMax=64MiB"));
         flags.addAll(List.of(settings));

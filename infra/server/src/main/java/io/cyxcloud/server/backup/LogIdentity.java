@@ -1,4 +1,4 @@
-package io.cyxcloud.server.logcopy;
+package io.cyxcloud.server.backup;
 
 import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.IntegrityView;

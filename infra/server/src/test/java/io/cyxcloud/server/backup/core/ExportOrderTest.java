@@ -1,4 +1,4 @@
-package io.cyxcloud.server.logcopy.core;
+package io.cyxcloud.server.backup.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

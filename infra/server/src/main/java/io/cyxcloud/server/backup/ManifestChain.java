@@ -1,4 +1,4 @@
-package io.cyxcloud.server.logcopy;
+package io.cyxcloud.server.backup;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -8,7 +8,7 @@ import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.logcopy.core.ExportManifest;
+import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.shardstore.hash.Blake3;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,11 +29,11 @@ public final class ManifestChain {
      *
      * @param digest the BLAKE3 of the manifest file, in hex
      */
-    public record Link(ExportManifest manifest, String digest) {}
+    public record Link(StepManifest manifest, String digest) {}
 
-    private final Archive archive;
+    private final BackupStore archive;
 
-    public ManifestChain(Archive archive) {
+    public ManifestChain(BackupStore archive) {
         this.archive = archive;
     }
 
@@ -61,7 +61,7 @@ public final class ManifestChain {
      *
      * @throws OperatorException if there is none
      */
-    public ExportManifest lastConsistent() throws IOException {
+    public StepManifest lastConsistent() throws IOException {
         Link last =
                 last().orElseThrow(() -> new OperatorException("there is no export in " + archive));
         while (!last.manifest().consistent()) {
@@ -79,7 +79,7 @@ public final class ManifestChain {
      * @param sink receives each manifest and its records
      * @throws OperatorException if a step is missing, damaged, or from another export
      */
-    public void scan(ExportManifest last, BiConsumer<ExportManifest, List<LoggedRecord>> sink)
+    public void scan(StepManifest last, BiConsumer<StepManifest, List<LoggedRecord>> sink)
             throws IOException {
         String previous = "";
         for (long number = 1; number <= last.number(); number++) {
@@ -87,7 +87,7 @@ public final class ManifestChain {
             if (!link.manifest().previousDigest().equals(previous)) {
                 throw new OperatorException(
                         "%s does not follow the previous manifest: one of them belongs to another export"
-                                .formatted(ExportManifest.manifestName(number)));
+                                .formatted(StepManifest.manifestName(number)));
             }
             previous = link.digest();
             sink.accept(link.manifest(), records(link.manifest()));
@@ -100,7 +100,7 @@ public final class ManifestChain {
      * @throws OperatorException if it is missing, damaged, or in an unsupported format
      */
     public Link read(long number) throws IOException {
-        String name = ExportManifest.manifestName(number);
+        String name = StepManifest.manifestName(number);
         byte[] content =
                 archive.find(name)
                         .orElseThrow(() -> new OperatorException(name + " is missing: " + archive));
@@ -109,17 +109,12 @@ public final class ManifestChain {
             if (!json.path("format").isInt()) {
                 throw new OperatorException(name + " is damaged: it has no format version");
             }
-            int format = json.path("format").asInt();
-            if (format != ExportManifest.FORMAT) {
-                throw new OperatorException(
-                        "%s has export format %d, but this version of CyxCloud reads only format %d. No data was changed. Import it with the version that wrote it, and write new exports to an empty location."
-                                .formatted(archive, format, ExportManifest.FORMAT));
-            }
-            ExportManifest manifest =
+            requireFormat(archive, json.path("format").asInt());
+            StepManifest manifest =
                     Json.MAPPER
                             .reader()
                             .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                            .treeToValue(json, ExportManifest.class);
+                            .treeToValue(json, StepManifest.class);
             if (manifest.number() != number) {
                 throw new OperatorException(
                         name + " is damaged: it describes step " + manifest.number());
@@ -130,7 +125,7 @@ public final class ManifestChain {
         }
     }
 
-    private List<LoggedRecord> records(ExportManifest manifest) throws IOException {
+    private List<LoggedRecord> records(StepManifest manifest) throws IOException {
         byte[] content =
                 archive.find(manifest.file())
                         .orElseThrow(() ->
@@ -149,9 +144,9 @@ public final class ManifestChain {
      *
      * @throws OperatorException if another export has written the same step
      */
-    public Link add(ExportManifest manifest) throws IOException {
+    public Link add(StepManifest manifest) throws IOException {
         byte[] content = Json.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(manifest);
-        String name = ExportManifest.manifestName(manifest.number());
+        String name = StepManifest.manifestName(manifest.number());
         // an existing manifest may be our own, from an attempt whose response was lost
         if (!archive.create(name, content)
                 && !archive.find(name)
@@ -163,11 +158,19 @@ public final class ManifestChain {
         return new Link(manifest, digest(content));
     }
 
+    static void requireFormat(BackupStore archive, int format) {
+        if (format != StepManifest.FORMAT) {
+            throw new OperatorException(
+                    "%s has export format %d, but this version of CyxCloud reads only format %d. No data was changed. Import it with the version that wrote it, and write new exports to an empty location."
+                            .formatted(archive, format, StepManifest.FORMAT));
+        }
+    }
+
     static String digest(byte[] content) {
         return Blake3.hash(content).toHex();
     }
 
     private boolean exists(long number) throws IOException {
-        return archive.find(ExportManifest.manifestName(number)).isPresent();
+        return archive.find(StepManifest.manifestName(number)).isPresent();
     }
 }

@@ -1,4 +1,4 @@
-package io.cyxcloud.server.logcopy;
+package io.cyxcloud.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.logcopy.ManifestChain.Link;
-import io.cyxcloud.server.logcopy.core.ExportManifest;
+import io.cyxcloud.server.backup.ManifestChain.Link;
+import io.cyxcloud.server.backup.core.StepManifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,12 +23,12 @@ class ManifestChainTest {
     private static final String TOPIC = Topics.OBJECT_COMMANDS.name();
 
     @TempDir private Path directory;
-    private Archive archive;
+    private BackupStore archive;
     private ManifestChain chain;
 
     @BeforeEach
     void open() {
-        archive = new ArchiveDirectory(directory.resolve("export"));
+        archive = new DirectoryBackupStore(directory.resolve("export"));
         chain = new ManifestChain(archive);
     }
 
@@ -53,7 +53,7 @@ class ManifestChainTest {
 
     @Test
     void detectsDamagedMissingOrForeignFiles() throws IOException {
-        ExportManifest second = chain.read(add(1, true).manifest().number()).manifest();
+        StepManifest second = chain.read(add(1, true).manifest().number()).manifest();
         add(2, true);
         add(3, true);
         Path records = directory.resolve("export").resolve(second.file());
@@ -66,7 +66,7 @@ class ManifestChainTest {
         assertThatThrownBy(this::read).hasMessageContaining(second.file() + " is missing");
         Files.write(records, consistent);
         assertThat(read()).hasSize(3);
-        Path manifest = directory.resolve("export").resolve(ExportManifest.manifestName(2));
+        Path manifest = directory.resolve("export").resolve(StepManifest.manifestName(2));
         Files.writeString(
                 manifest,
                 Files.readString(manifest).replace("\"createdMs\" : 2", "\"createdMs\" : 9"));
@@ -78,7 +78,7 @@ class ManifestChainTest {
     void rejectsAnExportInAnEarlierFormat() throws IOException {
         Path manifest =
                 Files.createDirectories(directory.resolve("export"))
-                        .resolve(ExportManifest.manifestName(1));
+                        .resolve(StepManifest.manifestName(1));
         Files.writeString(
                 manifest, "{\"format\": 1, \"number\": 1, \"whole\": true, \"ends\": {}}");
         assertThatThrownBy(chain::last)

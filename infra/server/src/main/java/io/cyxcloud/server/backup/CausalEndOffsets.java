@@ -1,9 +1,9 @@
-package io.cyxcloud.server.logcopy;
+package io.cyxcloud.server.backup;
 
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.server.broker.AdminFutures;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.logcopy.core.ExportOrder;
+import io.cyxcloud.server.backup.core.ExportOrder;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,17 +1,18 @@
 package io.cyxcloud.tools.archive;
 
-import io.cyxcloud.server.logcopy.Archive;
+import io.cyxcloud.server.backup.BackupStore;
 import io.cyxcloud.tools.transfer.S3Bucket;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * An archive in an S3 bucket. The endpoint must honor {@code If-None-Match: *}.
+ * A backup in an S3 bucket. The endpoint must honor {@code If-None-Match: *}.
  *
  * @param prefix the key prefix of the files; empty or ending in a slash
  */
-public record ArchiveBucket(S3Bucket bucket, String prefix) implements Archive {
+public record BucketBackupStore(S3Bucket bucket, String prefix) implements BackupStore {
     @Override
     public Optional<byte[]> find(String name) throws IOException {
         try {
@@ -25,6 +26,26 @@ public record ArchiveBucket(S3Bucket bucket, String prefix) implements Archive {
     public boolean create(String name, byte[] content) throws IOException {
         try {
             return bucket.putIfAbsent(prefix + name, content);
+        } catch (InterruptedException e) {
+            throw interrupted();
+        }
+    }
+
+    @Override
+    public List<String> list(String start) throws IOException {
+        try {
+            return bucket.list(prefix + start).stream()
+                    .map(key -> key.substring(prefix.length()))
+                    .toList();
+        } catch (InterruptedException e) {
+            throw interrupted();
+        }
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        try {
+            bucket.delete(prefix + name);
         } catch (InterruptedException e) {
             throw interrupted();
         }

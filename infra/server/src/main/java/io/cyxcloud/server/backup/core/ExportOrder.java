@@ -1,4 +1,4 @@
-package io.cyxcloud.server.logcopy.core;
+package io.cyxcloud.server.backup.core;
 
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topic.TopicRetention;

@@ -1,5 +1,5 @@
 /** Export manifests and their order. Pure. */
 @NullMarked
-package io.cyxcloud.server.logcopy.core;
+package io.cyxcloud.server.backup.core;
 
 import org.jspecify.annotations.NullMarked;

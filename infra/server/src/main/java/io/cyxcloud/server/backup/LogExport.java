@@ -1,4 +1,4 @@
-package io.cyxcloud.server.logcopy;
+package io.cyxcloud.server.backup;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
@@ -9,8 +9,8 @@ import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.logcopy.ManifestChain.Link;
-import io.cyxcloud.server.logcopy.core.ExportManifest;
+import io.cyxcloud.server.backup.ManifestChain.Link;
+import io.cyxcloud.server.backup.core.StepManifest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,8 +30,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Incrementally copies the permanently retained topics to an {@link Archive}, resuming after its
- * last step. A step that a crash interrupts does not count and is repeated. Never writes to the
+ * Incrementally copies the permanently retained topics to an {@link BackupStore}, resuming after
+ * its last step. A step that a crash interrupts does not count and is repeated. Never writes to the
  * log. Blocking and not thread-safe.
  */
 public final class LogExport implements AutoCloseable {
@@ -54,10 +54,10 @@ public final class LogExport implements AutoCloseable {
     private final Admin admin;
     private final CausalEndOffsets endOffsets;
     private final LogReader reader;
-    private final Archive archive;
+    private final BackupStore archive;
     private final int stepBytesMax;
     private final ManifestChain chain;
-    private final Consumer<ExportManifest> onStep;
+    private final Consumer<StepManifest> onStep;
     private final LogIdentity identity;
     private final String cluster;
     private final Map<TopicPartition, Long> next = new HashMap<>();
@@ -69,7 +69,7 @@ public final class LogExport implements AutoCloseable {
      * @param onStep called after each step is committed
      * @throws OperatorException if the archive belongs to another log
      */
-    public LogExport(KafkaAccess kafka, Archive archive, Consumer<ExportManifest> onStep)
+    public LogExport(KafkaAccess kafka, BackupStore archive, Consumer<StepManifest> onStep)
             throws IOException, InterruptedException {
         this(kafka, archive, STEP_BYTES_MAX, onStep);
     }
@@ -79,7 +79,8 @@ public final class LogExport implements AutoCloseable {
      *
      * @param stepBytesMax the uncompressed record bytes per step
      */
-    LogExport(KafkaAccess kafka, Archive archive, int stepBytesMax, Consumer<ExportManifest> onStep)
+    LogExport(
+            KafkaAccess kafka, BackupStore archive, int stepBytesMax, Consumer<StepManifest> onStep)
             throws IOException, InterruptedException {
         this.archive = archive;
         this.stepBytesMax = stepBytesMax;
@@ -110,7 +111,7 @@ public final class LogExport implements AutoCloseable {
         }
     }
 
-    private void resume(ExportManifest done) {
+    private void resume(StepManifest done) {
         requireSameLog(done.logId(), cluster);
         done.endOffsets()
                 .forEach((topic, ends) -> {
@@ -125,7 +126,7 @@ public final class LogExport implements AutoCloseable {
      *
      * @return the last step, or empty if there was nothing new
      */
-    public Optional<ExportManifest> run() throws IOException, InterruptedException {
+    public Optional<StepManifest> run() throws IOException, InterruptedException {
         return run(System.currentTimeMillis(), endOffsets.snapshot());
     }
 
@@ -133,7 +134,7 @@ public final class LogExport implements AutoCloseable {
      * Like {@link #run()}, but skips the export if only the idle tick topics grew, so that an idle
      * cluster produces no files. A very recent small object may have to wait for the next run.
      */
-    public Optional<ExportManifest> runIfChanged() throws IOException, InterruptedException {
+    public Optional<StepManifest> runIfChanged() throws IOException, InterruptedException {
         long nowMs = System.currentTimeMillis();
         Map<TopicPartition, Long> ends = endOffsets.snapshot();
         boolean changed =
@@ -143,14 +144,14 @@ public final class LogExport implements AutoCloseable {
         return changed ? run(nowMs, ends) : Optional.empty();
     }
 
-    private Optional<ExportManifest> run(long nowMs, Map<TopicPartition, Long> ends)
+    private Optional<StepManifest> run(long nowMs, Map<TopicPartition, Long> ends)
             throws IOException, InterruptedException {
         requireSameLog(cluster, identity.current());
         requireContiguous(ends);
         Map<TopicPartition, Long> starts = new HashMap<>(next);
         starts.keySet().retainAll(ends.keySet());
         reader.seek(starts);
-        Optional<ExportManifest> manifest = step(ends, nowMs);
+        Optional<StepManifest> manifest = step(ends, nowMs);
         while (manifest.isPresent() && !manifest.get().consistent()) {
             manifest = step(ends, nowMs);
         }
@@ -176,7 +177,7 @@ public final class LogExport implements AutoCloseable {
         }
     }
 
-    private Optional<ExportManifest> step(Map<TopicPartition, Long> ends, long nowMs)
+    private Optional<StepManifest> step(Map<TopicPartition, Long> ends, long nowMs)
             throws IOException {
         LongSummaryStatistics sizes = new LongSummaryStatistics();
         boolean consistent;
@@ -207,20 +208,20 @@ public final class LogExport implements AutoCloseable {
         return Optional.of(add(file, count, consistent, nowMs));
     }
 
-    private ExportManifest add(byte[] file, int recordCount, boolean consistent, long nowMs)
+    private StepManifest add(byte[] file, int recordCount, boolean consistent, long nowMs)
             throws IOException {
         Link before = last;
         long number = before == null ? 1 : before.manifest().number() + 1;
         String digest = ManifestChain.digest(file);
-        ExportManifest manifest =
-                new ExportManifest(
-                        ExportManifest.FORMAT,
+        StepManifest manifest =
+                new StepManifest(
+                        StepManifest.FORMAT,
                         number,
                         before == null ? "" : before.digest(),
                         nowMs,
                         cluster,
                         consistent,
-                        ExportManifest.recordsName(number, digest),
+                        StepManifest.recordsName(number, digest),
                         digest,
                         recordCount,
                         before == null ? 0 : before.manifest().recordsSoFar(),

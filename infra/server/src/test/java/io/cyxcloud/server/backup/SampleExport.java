@@ -1,10 +1,10 @@
-package io.cyxcloud.server.logcopy;
+package io.cyxcloud.server.backup;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.log.LoggedRecord;
-import io.cyxcloud.server.logcopy.ManifestChain.Link;
-import io.cyxcloud.server.logcopy.core.ExportManifest;
+import io.cyxcloud.server.backup.ManifestChain.Link;
+import io.cyxcloud.server.backup.core.StepManifest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,10 +15,10 @@ import java.util.TreeMap;
 public final class SampleExport {
     private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.forEvents(LoggedRecord.class);
 
-    private final Archive archive;
+    private final BackupStore archive;
     private final ManifestChain chain;
 
-    public SampleExport(Archive archive) {
+    public SampleExport(BackupStore archive) {
         this.archive = archive;
         this.chain = new ManifestChain(archive);
     }
@@ -35,15 +35,15 @@ public final class SampleExport {
         }
         String digest = ManifestChain.digest(file);
         Link before = number == 1 ? null : chain.read(number - 1);
-        ExportManifest manifest =
-                new ExportManifest(
-                        ExportManifest.FORMAT,
+        StepManifest manifest =
+                new StepManifest(
+                        StepManifest.FORMAT,
                         number,
                         before == null ? "" : before.digest(),
                         number,
                         "cluster",
                         consistent,
-                        ExportManifest.recordsName(number, digest),
+                        StepManifest.recordsName(number, digest),
                         digest,
                         records.size(),
                         before == null ? 0 : before.manifest().recordsSoFar(),

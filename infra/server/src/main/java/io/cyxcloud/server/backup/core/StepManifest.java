@@ -1,4 +1,4 @@
-package io.cyxcloud.server.logcopy.core;
+package io.cyxcloud.server.backup.core;
 
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * @param recordsBefore the number of records in earlier files
  * @param endOffsets the first unexported offset of each partition, by topic
  */
-public record ExportManifest(
+public record StepManifest(
         int format,
         long number,
         String previousDigest,
@@ -37,9 +37,9 @@ public record ExportManifest(
         long recordsBefore,
         Map<String, List<Long>> endOffsets) {
     /** The format that this version writes and reads. */
-    public static final int FORMAT = 3;
+    public static final int FORMAT = 4;
 
-    public ExportManifest {
+    public StepManifest {
         endOffsets = new TreeMap<>(endOffsets);
     }
 
