@@ -3,14 +3,14 @@ package io.cyxcloud.events.topic;
 /**
  * An entry of the topic catalogue.
  *
- * @param name topic name on the broker
+ * @param baseName topic name without the {@link TopicPrefix}, for everything that is stored
  * @param description human-readable description of the contents
  * @param valueType the sealed type or record of the values, each of which has an Avro schema
  * @param partitioning partitioning scheme, which selects one of the configured partition counts
  * @param retention how long records are retained
  */
 public record Topic<T>(
-        String name,
+        String baseName,
         String description,
         Class<T> valueType,
         Partitioning partitioning,
@@ -33,8 +33,13 @@ public record Topic<T>(
         DAYS
     }
 
+    /** Returns the topic's name on the brokers. Do not keep it in a static field. */
+    public String name() {
+        return TopicPrefix.add(baseName);
+    }
+
     @Override
     public String toString() {
-        return name;
+        return name();
     }
 }

@@ -267,7 +267,7 @@ public final class Topics {
                             STREAM_EVENTS,
                             CHUNK_EVENTS,
                             REPAIR_EVENTS)
-                    .map(Topic::name)
+                    .map(Topic::baseName)
                     .collect(Collectors.toUnmodifiableSet());
 
     /**
@@ -275,12 +275,12 @@ public final class Topics {
      * must be on the partition of its {@link RecordKeys#ofSubject subject}.
      */
     public static boolean ownsState(Topic<?> topic) {
-        return OWNING_STATE.contains(topic.name());
+        return OWNING_STATE.contains(topic.baseName());
     }
 
     private static final Set<String> WITH_REFERENCED_OFFSETS =
             Stream.of(BUCKET_COMMANDS, OBJECT_COMMANDS, IDENTITY_COMMANDS, PLACEMENTS)
-                    .map(Topic::name)
+                    .map(Topic::baseName)
                     .collect(Collectors.toUnmodifiableSet());
 
     /**
@@ -289,7 +289,7 @@ public final class Topics {
      * a record.
      */
     public static boolean hasReferencedOffsets(String topic) {
-        return WITH_REFERENCED_OFFSETS.contains(topic);
+        return WITH_REFERENCED_OFFSETS.contains(TopicPrefix.strip(topic));
     }
 
     private Topics() {}
