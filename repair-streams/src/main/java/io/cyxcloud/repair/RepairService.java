@@ -7,6 +7,7 @@ import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.log.StreamsClients;
 import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.ingest.DataPath;
@@ -29,8 +30,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
-import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.CloseOptions.GroupMembershipOperation;
+import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
@@ -134,9 +135,14 @@ public final class RepairService implements AutoCloseable {
         }
     }
 
+    /** Returns the consumer group id, with which the changelog and transactional ids start. */
+    public static String applicationId() {
+        return TopicPrefix.add(APPLICATION_ID);
+    }
+
     static Map<String, Object> streamsProperties(RepairConfig config) {
         Map<String, Object> p = new HashMap<>();
-        p.put(StreamsConfig.APPLICATION_ID_CONFIG, APPLICATION_ID);
+        p.put(StreamsConfig.APPLICATION_ID_CONFIG, applicationId());
         // The newer protocol's consumer calls into another thread several times per partition and
         // poll.
         p.put(StreamsConfig.GROUP_PROTOCOL_CONFIG, "classic");

@@ -1,5 +1,6 @@
 package io.cyxcloud.events.codec;
 
+import io.cyxcloud.events.topic.TopicPrefix;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -11,7 +12,8 @@ import org.apache.kafka.common.serialization.Serializer;
 
 /**
  * The Kafka header that identifies a record as written by CyxCloud: {@value #HEADER}, whose value
- * is the CRC32C of the topic name in UTF-8 followed by the record's value, 4 bytes big-endian.
+ * is the CRC32C of the topic's base name in UTF-8 followed by the record's value, 4 bytes
+ * big-endian.
  *
  * <p>The checksum ties the marker to one value on one topic, so a tool that copies headers to other
  * content does not produce a marked record. The marker is not authentication. Its format must never
@@ -55,7 +57,7 @@ public final class RecordMarker {
 
     private static byte[] checksum(String topic, byte[] value) {
         CRC32C crc = new CRC32C();
-        crc.update(topic.getBytes(StandardCharsets.UTF_8));
+        crc.update(TopicPrefix.strip(topic).getBytes(StandardCharsets.UTF_8));
         crc.update(value);
         return ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array();
     }

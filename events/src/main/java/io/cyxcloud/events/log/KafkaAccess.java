@@ -1,5 +1,6 @@
 package io.cyxcloud.events.log;
 
+import io.cyxcloud.events.topic.TopicPrefix;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -83,11 +84,12 @@ public record KafkaAccess(String bootstrapServers, Map<String, String> propertie
      * Opens a {@link #reader} in a consumer group, for a {@link ConsumerLoop}. A new group starts
      * at the earliest offset.
      *
+     * @param group the group's name without the {@link TopicPrefix}
      * @param overrides additional client properties, which take precedence
      */
     public Consumer<byte[], byte[]> groupConsumer(String group, Map<String, ?> overrides) {
         Map<String, Object> all = new HashMap<>();
-        all.put("group.id", group);
+        all.put("group.id", TopicPrefix.add(group));
         all.put("auto.offset.reset", "earliest");
         all.put("session.timeout.ms", SESSION_MS);
         // Each rebalance revokes all partitions, so positions reset to the committed offsets.

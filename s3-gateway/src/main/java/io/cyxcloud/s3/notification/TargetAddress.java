@@ -12,10 +12,10 @@ public sealed interface TargetAddress {
     record KafkaTopic(String name) implements TargetAddress {}
 
     /**
-     * The prefix of the event log's topics. Client-controlled records there would break the
-     * cluster.
+     * Matches the topics of an event log with any topic prefix. Client-controlled records there
+     * would break that cluster.
      */
-    String RESERVED_PREFIX = "cyx.";
+    Pattern RESERVED = Pattern.compile("(^|[._-])cyx(\\.|-.*-changelog$)");
 
     Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
 
@@ -35,7 +35,7 @@ public sealed interface TargetAddress {
             throw new IllegalArgumentException(
                     text + ": expected http://HOST/PATH, https://HOST/PATH or kafka:TOPIC");
         }
-        if (topic.startsWith(RESERVED_PREFIX) || topic.startsWith("_")) {
+        if (RESERVED.matcher(topic).find() || topic.startsWith("_")) {
             throw new IllegalArgumentException(
                     topic + " is reserved for internal use; choose another topic");
         }

@@ -1,13 +1,13 @@
 package io.cyxcloud.cli.doctor;
 
 import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.server.broker.AdminFutures;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -31,7 +31,7 @@ public final class DurabilityCheck {
 
     private static final List<String> INTERNAL =
             List.of("__consumer_offsets", "__transaction_state");
-    private static final Pattern CYXCLOUD_TOPICS = Pattern.compile("cyx\\..*|cyx-.*-changelog");
+
     private static final int NAMES_SHOWN_MAX = 3;
 
     private DurabilityCheck() {}
@@ -44,9 +44,7 @@ public final class DurabilityCheck {
                             admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
             List<String> topics =
                     present.stream()
-                            .filter(name ->
-                                    INTERNAL.contains(name)
-                                            || CYXCLOUD_TOPICS.matcher(name).matches())
+                            .filter(name -> INTERNAL.contains(name) || TopicPrefix.owns(name))
                             .toList();
             List<String> brokers =
                     AdminFutures.get(admin.describeCluster().nodes()).stream()

@@ -2,6 +2,7 @@ package io.cyxcloud.cli.doctor;
 
 import io.cyxcloud.cli.doctor.Diagnosis.Grade;
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.broker.AdminFutures;
 import io.cyxcloud.server.broker.TopicDefinition;
@@ -18,7 +19,6 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** Checks the topics, their replicas and their settings. Blocking. */
 final class TopicChecks {
-    private static final List<String> NAMES = Topics.ALL.stream().map(Topic::name).toList();
 
     /** Settings for which a wrong value loses records. */
     private static final Set<String> DATA_LOSS_SETTINGS =
@@ -28,14 +28,14 @@ final class TopicChecks {
 
     static List<Diagnosis> run(Admin admin) throws InterruptedException {
         Set<String> existing = AdminFutures.get(admin.listTopics().names());
-        if (existing.contains(TopicDefinition.IMPORT_UNFINISHED)) {
+        if (existing.contains(TopicPrefix.add(TopicDefinition.IMPORT_UNFINISHED))) {
             return List.of(
                     Diagnosis.problem(
                             "topics",
                             "a log import is running or was interrupted",
                             "if no import is running: " + TopicDefinition.RETRY_IMPORT_ADVICE));
         }
-        List<String> missing = NAMES.stream().filter(name -> !existing.contains(name)).toList();
+        List<String> missing = names().stream().filter(name -> !existing.contains(name)).toList();
         if (!missing.isEmpty()) {
             return List.of(
                     Diagnosis.problem(
@@ -46,16 +46,17 @@ final class TopicChecks {
         List<Diagnosis> found = checkTopics(admin);
         return found.isEmpty()
                 ? List.of(
-                        Diagnosis.ok("topics", NAMES.size() + " exist with the expected settings"))
+                        Diagnosis.ok(
+                                "topics", names().size() + " exist with the expected settings"))
                 : found;
     }
 
     private static List<Diagnosis> checkTopics(Admin admin) throws InterruptedException {
         Map<String, TopicDescription> described =
-                AdminFutures.get(admin.describeTopics(NAMES).allTopicNames());
+                AdminFutures.get(admin.describeTopics(names()).allTopicNames());
         Map<ConfigResource, Config> settings =
                 AdminFutures.get(
-                        admin.describeConfigs(NAMES.stream().map(TopicChecks::resource).toList())
+                        admin.describeConfigs(names().stream().map(TopicChecks::resource).toList())
                                 .all());
         List<Diagnosis> found = new ArrayList<>();
         for (Topic<?> topic : Topics.ALL) {
@@ -68,6 +69,10 @@ final class TopicChecks {
             }
         }
         return found;
+    }
+
+    private static List<String> names() {
+        return Topics.ALL.stream().map(Topic::name).toList();
     }
 
     private static ConfigResource resource(String topic) {

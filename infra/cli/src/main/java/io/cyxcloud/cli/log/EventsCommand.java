@@ -76,10 +76,11 @@ public final class EventsCommand implements Callable<Integer> {
     private List<Topic<?>> selected() {
         List<Topic<?>> selected = new ArrayList<>();
         for (String name : topics) {
-            String full = name.startsWith(PREFIX) ? name : PREFIX + name;
+            String full =
+                    name.contains(PREFIX) ? name.substring(name.indexOf(PREFIX)) : PREFIX + name;
             selected.add(
                     Topics.ALL.stream()
-                            .filter(topic -> topic.name().equals(full))
+                            .filter(topic -> topic.baseName().equals(full))
                             .findFirst()
                             .orElseThrow(() -> unknownTopic(name)));
         }
@@ -97,7 +98,7 @@ public final class EventsCommand implements Callable<Integer> {
                         + name
                         + "; available topics: "
                         + Topics.ALL.stream()
-                                .map(topic -> topic.name().substring(PREFIX.length()))
+                                .map(topic -> topic.baseName().substring(PREFIX.length()))
                                 .collect(Collectors.joining(", ")));
     }
 

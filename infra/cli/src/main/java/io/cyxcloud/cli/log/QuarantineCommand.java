@@ -5,6 +5,7 @@ import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.quarantine.QuarantineEvent.QuarantineAcknowledged;
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
@@ -129,7 +130,11 @@ public final class QuarantineCommand {
                                                 + " is not quarantined: see 'cyxcloud quarantine"
                                                 + " list --all'"));
         ConsumerRecord<byte[], byte[]> record =
-                read(kafka, partition, offset)
+                read(
+                                kafka,
+                                new TopicPartition(
+                                        TopicPrefix.add(partition.topic()), partition.partition()),
+                                offset)
                         .orElseThrow(() ->
                                 new OperatorException(
                                         position + " is no longer in the log (" + reason + ")"));
@@ -140,7 +145,7 @@ public final class QuarantineCommand {
         out().println(
                         EventJson.render(
                                 new Shown(
-                                        record.topic(),
+                                        partition.topic(),
                                         record.partition(),
                                         offset,
                                         record.timestamp(),

@@ -9,6 +9,7 @@ import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.Wi
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -144,6 +145,26 @@ class ArchitectureTest {
                                 .and(
                                         JavaAccess.Predicates.targetOwner(
                                                 resideInAPackage("org.apache.kafka.."))))
+                .check(CLASSES);
+    }
+
+    /** A name on the brokers depends on the topic prefix, which is set after classes may load. */
+    @Test
+    void noStaticInitializerComputesANameOnTheBrokers() {
+        String names =
+                ".*\\.(Topic\\.(name|toString)|TopicPrefix\\.(add|strip|owns|current)"
+                        + "|AggregateKind\\.inputs|\\w+Service\\.applicationId)\\(.*";
+        noClasses()
+                .should()
+                .accessTargetWhere(
+                        DescribedPredicate.<JavaAccess<?>>describe(
+                                "a static initializer or enum constructor computes a name",
+                                access ->
+                                        (access.getOrigin().getName().equals("<clinit>")
+                                                        || (access.getOrigin().isConstructor()
+                                                                && access.getOriginOwner()
+                                                                        .isEnum()))
+                                                && access.getTarget().getFullName().matches(names)))
                 .check(CLASSES);
     }
 

@@ -6,11 +6,12 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.log.LoggedHeader;
 import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.backup.ManifestChain.Link;
 import io.cyxcloud.server.backup.core.StepManifest;
+import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ public final class LogExport implements AutoCloseable {
      * The topics that grow on an idle cluster, through idle ticks and the watermarks that follow.
      */
     private static final Set<String> IDLE_TICK_TOPICS =
-            Set.of(Topics.OBJECT_COMMANDS.name(), Topics.STREAM_EVENTS.name());
+            Set.of(Topics.OBJECT_COMMANDS.baseName(), Topics.STREAM_EVENTS.baseName());
 
     private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.forEvents(LoggedRecord.class);
 
@@ -139,7 +140,8 @@ public final class LogExport implements AutoCloseable {
         Map<TopicPartition, Long> ends = endOffsets.snapshot();
         boolean changed =
                 ends.entrySet().stream()
-                        .filter(end -> !IDLE_TICK_TOPICS.contains(end.getKey().topic()))
+                        .filter(end ->
+                                !IDLE_TICK_TOPICS.contains(TopicPrefix.strip(end.getKey().topic())))
                         .anyMatch(end -> end.getValue() > next.getOrDefault(end.getKey(), 0L));
         return changed ? run(nowMs, ends) : Optional.empty();
     }

@@ -16,8 +16,7 @@ import org.apache.kafka.common.TopicPartition;
  * each generation is a different log. Blocking and not thread-safe.
  */
 final class LogIdentity {
-    private static final TopicPartition INTEGRITY =
-            new TopicPartition(Topics.LOG_INTEGRITY.name(), 0);
+    private final TopicPartition integrity = new TopicPartition(Topics.LOG_INTEGRITY.name(), 0);
 
     private final KafkaAccess kafka;
     private final Admin admin;
@@ -40,8 +39,8 @@ final class LogIdentity {
     String current() throws InterruptedException {
         long end =
                 AdminFutures.get(
-                                admin.listOffsets(Map.of(INTEGRITY, OffsetSpec.latest()))
-                                        .partitionResult(INTEGRITY))
+                                admin.listOffsets(Map.of(integrity, OffsetSpec.latest()))
+                                        .partitionResult(integrity))
                         .offset();
         if (end != readUpTo) {
             state = IntegrityView.read(kafka);

@@ -1,6 +1,7 @@
 package io.cyxcloud.server.broker;
 
 import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.server.config.CyxConfig;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ public final class BrokerDisks implements AutoCloseable {
     private void add(int broker, String path, LogDirDescription directory, List<BrokerDisk> disks) {
         boolean ours =
                 directory.replicaInfos().keySet().stream()
-                        .anyMatch(partition -> partition.topic().startsWith("cyx"));
+                        .anyMatch(partition -> TopicPrefix.owns(partition.topic()));
         long totalBytes = directory.totalBytes().orElse(0);
         if (ours && totalBytes > 0 && directory.usableBytes().isPresent()) {
             disks.add(

@@ -3,6 +3,7 @@ package io.cyxcloud.server.broker;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
@@ -58,6 +59,7 @@ public final class BrokerLink implements AutoCloseable {
 
     /** Returns the connection settings for event log clients. */
     public static KafkaAccess access(CyxConfig.Kafka config) {
+        TopicPrefix.install(config.topicPrefix());
         return new KafkaAccess(config.bootstrapServers(), config.properties());
     }
 
@@ -88,7 +90,7 @@ public final class BrokerLink implements AutoCloseable {
         await(
                 "an import of the log has not finished at %s (if it was interrupted, %s)"
                         .formatted(config.bootstrapServers(), TopicDefinition.RETRY_IMPORT_ADVICE),
-                () -> !names().contains(TopicDefinition.IMPORT_UNFINISHED));
+                () -> !names().contains(TopicPrefix.add(TopicDefinition.IMPORT_UNFINISHED)));
         await(
                 "topics are missing at "
                         + config.bootstrapServers()

@@ -19,8 +19,8 @@ public final class TopicDefinition {
     public static final String CREATE_TIME = "CreateTime";
 
     /**
-     * A marker topic that exists during an import and after an interrupted one. It keeps all roles
-     * from starting.
+     * The base name of a marker topic that exists during an import and after an interrupted one. It
+     * keeps all roles from starting.
      */
     public static final String IMPORT_UNFINISHED = "cyx.import-unfinished";
 

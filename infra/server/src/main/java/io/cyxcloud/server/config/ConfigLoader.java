@@ -3,6 +3,7 @@ package io.cyxcloud.server.config;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cyxcloud.events.topic.TopicPrefix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,8 +108,16 @@ public final class ConfigLoader {
         }
     }
 
+    /**
+     * Binds and validates the configuration. A topic prefix takes effect here, for the whole
+     * process, because commands may compute names before they connect to the brokers.
+     */
     public CyxConfig load() {
-        return new ConfigBinder(origins, fileName).bind(CyxConfig.class, tree);
+        CyxConfig config = new ConfigBinder(origins, fileName).bind(CyxConfig.class, tree);
+        if (!config.kafka().topicPrefix().isEmpty()) {
+            TopicPrefix.install(config.kafka().topicPrefix());
+        }
+        return config;
     }
 
     private void put(String path, String value, String origin) {

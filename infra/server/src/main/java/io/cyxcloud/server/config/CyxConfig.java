@@ -1,5 +1,6 @@
 package io.cyxcloud.server.config;
 
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.shardstore.client.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +40,11 @@ public record CyxConfig(
             @Doc("comma-separated host:port list of brokers") @Default("127.0.0.1:9092")
                     String bootstrapServers,
             @Doc(
+                            "text before the name of every topic, group and transactional id, such as prod."
+                                    + " for clusters that share a Kafka; cannot be changed once the topics exist")
+                    @Default("")
+                    String topicPrefix,
+            @Doc(
                             "replication factor of the topics that `topics create` creates; dev"
                                     + " uses one replica per broker, up to 3")
                     @Default("3")
@@ -64,7 +70,15 @@ public record CyxConfig(
                     @Default("0")
                     ByteSize diskFreeMin,
             @Doc("additional Kafka client properties, such as security.protocol") @Default("")
-                    Map<String, String> properties) {}
+                    Map<String, String> properties) {
+        public Kafka {
+            try {
+                TopicPrefix.validate(topicPrefix);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("topicPrefix " + e.getMessage(), e);
+            }
+        }
+    }
 
     /** Settings for the event log's schemas. */
     public record Schema(

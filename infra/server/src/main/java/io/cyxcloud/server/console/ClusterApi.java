@@ -122,7 +122,7 @@ public final class ClusterApi implements ConsoleApi {
                         .filter(name -> !name.isEmpty())
                         .collect(Collectors.toSet());
         for (String name : topics) {
-            if (Topics.ALL.stream().noneMatch(topic -> topic.name().equals(name))) {
+            if (Topics.ALL.stream().noneMatch(topic -> topic.baseName().equals(name))) {
                 throw new IllegalArgumentException("there is no topic " + name);
             }
         }
@@ -145,7 +145,7 @@ public final class ClusterApi implements ConsoleApi {
         ArrayNode topics = json.putArray("topics");
         Topics.ALL.forEach(topic ->
                 topics.addObject()
-                        .put("name", topic.name())
+                        .put("name", topic.baseName())
                         .put("description", topic.description()));
         return json;
     }

@@ -103,7 +103,7 @@ public final class EventBroadcaster implements AutoCloseable {
     }
 
     private void dispatch(EventFeed.Entry entry) {
-        String topic = entry.topic().name();
+        String topic = entry.topic().baseName();
         if (listeners.values().stream().noneMatch(filter -> filter.includesTopic(topic))) {
             return;
         }

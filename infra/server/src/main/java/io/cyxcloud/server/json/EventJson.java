@@ -29,7 +29,7 @@ public final class EventJson {
     public static String line(
             Topic<?> topic, LogPosition position, long timestampMs, Object value) {
         ObjectNode line = JSON.objectNode();
-        line.put("topic", topic.name());
+        line.put("topic", topic.baseName());
         line.put("partition", position.partition());
         line.put("offset", position.offset());
         line.put("timestamp", Instant.ofEpochMilli(timestampMs).toString());

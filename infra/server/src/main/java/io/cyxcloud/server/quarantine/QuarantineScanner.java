@@ -5,11 +5,12 @@ import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.ConsumerLoop;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.quarantine.QuarantineEvent;
 import io.cyxcloud.events.quarantine.QuarantineEvent.NewerRecordFound;
 import io.cyxcloud.events.quarantine.QuarantineEvent.NewerRecordPassed;
 import io.cyxcloud.events.quarantine.QuarantineEvent.RecordsQuarantined;
+import io.cyxcloud.events.quarantine.QuarantineEvent;
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.quarantine.core.Quarantine;
 import java.time.Duration;
@@ -133,7 +134,7 @@ public final class QuarantineScanner implements AutoCloseable {
             try (QuarantineLog reported = new QuarantineLog(kafka)) {
                 Quarantine state = reported.read();
                 for (TopicPartition partition : consumer.assignment()) {
-                    state.blocking(partition.topic(), partition.partition())
+                    state.blocking(TopicPrefix.strip(partition.topic()), partition.partition())
                             .ifPresent(found -> blocked.put(partition, found.offset()));
                 }
             }
@@ -153,7 +154,7 @@ public final class QuarantineScanner implements AutoCloseable {
                     blocked.put(partition, offset);
                     events.add(
                             new NewerRecordFound(
-                                    record.topic(),
+                                    TopicPrefix.strip(record.topic()),
                                     record.partition(),
                                     offset,
                                     printable(newer.reason())));
@@ -161,7 +162,9 @@ public final class QuarantineScanner implements AutoCloseable {
                 }
                 if (offset >= blocked.getOrDefault(partition, Long.MAX_VALUE)) {
                     blocked.remove(partition);
-                    events.add(new NewerRecordPassed(record.topic(), record.partition()));
+                    events.add(
+                            new NewerRecordPassed(
+                                    TopicPrefix.strip(record.topic()), record.partition()));
                 }
                 if (decoded instanceof Decoded.Foreign<?> foreign) {
                     add(record, printable(foreign.reason()), events);
@@ -177,7 +180,7 @@ public final class QuarantineScanner implements AutoCloseable {
             long first = record.offset();
             if (!events.isEmpty()
                     && events.getLast() instanceof RecordsQuarantined run
-                    && run.topic().equals(record.topic())
+                    && run.topic().equals(TopicPrefix.strip(record.topic()))
                     && run.partition() == record.partition()
                     && run.lastOffset() + 1 == record.offset()
                     && run.reason().equals(reason)) {
@@ -186,7 +189,11 @@ public final class QuarantineScanner implements AutoCloseable {
             }
             events.add(
                     new RecordsQuarantined(
-                            record.topic(), record.partition(), first, record.offset(), reason));
+                            TopicPrefix.strip(record.topic()),
+                            record.partition(),
+                            first,
+                            record.offset(),
+                            reason));
         }
 
         private void report(List<QuarantineEvent> events) {

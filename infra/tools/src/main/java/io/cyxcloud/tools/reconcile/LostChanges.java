@@ -37,7 +37,7 @@ public final class LostChanges {
         long[] count = {0};
         try (EventAudit audit = new EventAudit(kafka)) {
             for (Topic<?> topic : Topics.ALL) {
-                if (!DerivedTopics.COMMANDS_BY_EVENTS.containsKey(topic.name())) {
+                if (!DerivedTopics.COMMANDS_BY_EVENTS.containsKey(topic.baseName())) {
                     continue;
                 }
                 progress.accept("comparing " + topic + " with its commands");

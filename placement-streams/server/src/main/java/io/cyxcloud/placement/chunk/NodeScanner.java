@@ -157,7 +157,7 @@ final class NodeScanner {
     private int visit(
             NodeId node, StreamId stream, int first, ChunkDecider decider, ChunkOutputs outputs) {
         int countMax = budget;
-        String idPrefix = Topics.CLUSTER_MAP.name() + "/" + row.epoch() + "/";
+        String idPrefix = Topics.CLUSTER_MAP.baseName() + "/" + row.epoch() + "/";
         DrainCount count = counts.get(node);
         List<ChunkState.Chunk> chunks = tables.chunks(stream, first, countMax);
         for (ChunkState.Chunk chunk : chunks) {

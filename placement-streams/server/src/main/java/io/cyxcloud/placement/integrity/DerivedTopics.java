@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.integrity;
 
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import java.util.List;
@@ -9,12 +10,15 @@ import java.util.stream.Stream;
 
 /** The topics that a reconciliation deletes, because the folds can derive them again. */
 public final class DerivedTopics {
-    /** The command topic of each event topic. Their partitions correspond one to one. */
+    /**
+     * The command topic by the base name of each event topic. Their partitions correspond one to
+     * one.
+     */
     public static final Map<String, Topic<?>> COMMANDS_BY_EVENTS =
             Map.of(
-                    Topics.BUCKET_EVENTS.name(), Topics.BUCKET_COMMANDS,
-                    Topics.IDENTITY_EVENTS.name(), Topics.IDENTITY_COMMANDS,
-                    Topics.OBJECT_EVENTS.name(), Topics.OBJECT_COMMANDS);
+                    Topics.BUCKET_EVENTS.baseName(), Topics.BUCKET_COMMANDS,
+                    Topics.IDENTITY_EVENTS.baseName(), Topics.IDENTITY_COMMANDS,
+                    Topics.OBJECT_EVENTS.baseName(), Topics.OBJECT_COMMANDS);
 
     private DerivedTopics() {}
 
@@ -26,7 +30,7 @@ public final class DerivedTopics {
     /** Returns the names of the event topics, the stream events and the changelogs. */
     public static List<String> names(String applicationId) {
         return Stream.of(
-                        COMMANDS_BY_EVENTS.keySet().stream(),
+                        COMMANDS_BY_EVENTS.keySet().stream().map(TopicPrefix::add),
                         Stream.of(Topics.STREAM_EVENTS.name()),
                         Stream.of(AggregateKind.values())
                                 .filter(AggregateKind::isReplayable)

@@ -7,6 +7,7 @@ import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.runtime.EventIds;
 import io.cyxcloud.placement.runtime.LogEvidence;
@@ -55,7 +56,7 @@ public final class EventAudit implements AutoCloseable {
         this.events = events;
         this.commands = commands;
         for (Topic<?> topic : Topics.ALL) {
-            if (DerivedTopics.COMMANDS_BY_EVENTS.containsKey(topic.name())) {
+            if (DerivedTopics.COMMANDS_BY_EVENTS.containsKey(topic.baseName())) {
                 decoders.put(topic.name(), RecordDecoder.strict(topic));
             }
         }
@@ -151,7 +152,10 @@ public final class EventAudit implements AutoCloseable {
     private long open(TopicPartition partition) {
         long end = events.open(partition);
         String source =
-                requireNonNull(DerivedTopics.COMMANDS_BY_EVENTS.get(partition.topic())).name();
+                requireNonNull(
+                                DerivedTopics.COMMANDS_BY_EVENTS.get(
+                                        TopicPrefix.strip(partition.topic())))
+                        .name();
         var _ = commands.open(new TopicPartition(source, partition.partition()));
         return end;
     }

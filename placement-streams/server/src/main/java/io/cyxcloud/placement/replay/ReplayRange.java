@@ -2,6 +2,7 @@ package io.cyxcloud.placement.replay;
 
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.log.RecordCursor;
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.placement.replay.ReplayEnd.AfterPositions;
 import io.cyxcloud.placement.replay.ReplayEnd.At;
 import io.cyxcloud.placement.replay.ReplayEnd.Now;
@@ -93,7 +94,9 @@ final class ReplayRange {
         Map<TopicPartition, Long> named = new HashMap<>();
         after.positions()
                 .forEach(at ->
-                        named.put(new TopicPartition(at.topic(), at.partition()), at.offset() + 1));
+                        named.put(
+                                new TopicPartition(TopicPrefix.add(at.topic()), at.partition()),
+                                at.offset() + 1));
         for (TopicPartition partition : partitions) {
             Long end = named.get(partition);
             if (end != null) {

@@ -28,12 +28,12 @@ public enum AggregateKind {
     IDENTITY("identity", List.of(Topics.IDENTITY_COMMANDS), List.of(Topics.IDENTITY_EVENTS));
 
     private final String store;
-    private final List<String> inputs;
+    private final List<Topic<?>> inputs;
     private final List<Topic<?>> outputs;
 
     AggregateKind(String store, List<Topic<?>> inputs, List<Topic<?>> outputs) {
         this.store = store;
-        this.inputs = inputs.stream().map(Topic::name).toList();
+        this.inputs = inputs;
         this.outputs = outputs;
     }
 
@@ -57,7 +57,7 @@ public enum AggregateKind {
      * The first topic determines the partition count.
      */
     public List<String> inputs() {
-        return inputs;
+        return inputs.stream().map(Topic::name).toList();
     }
 
     /** Returns the output topics, starting with the aggregate's own events. */
@@ -67,7 +67,7 @@ public enum AggregateKind {
 
     /** Returns the name of the topology node that writes one of the {@link #outputs}. */
     public String sink(Topic<?> output) {
-        return store + "-to-" + output.name();
+        return store + "-to-" + output.baseName();
     }
 
     /**

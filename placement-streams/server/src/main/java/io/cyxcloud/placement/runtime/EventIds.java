@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.runtime;
 
+import io.cyxcloud.events.topic.TopicPrefix;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -32,7 +33,7 @@ public final class EventIds {
 
     /** Returns the id header for the event with this index among those derived from a record. */
     public static Headers of(String topic, int partition, long offset, int index) {
-        return of(topic + "/" + partition + "/" + offset + "/" + index);
+        return of(TopicPrefix.strip(topic) + "/" + partition + "/" + offset + "/" + index);
     }
 
     /** Returns false if the event names the checksum of a different command. */

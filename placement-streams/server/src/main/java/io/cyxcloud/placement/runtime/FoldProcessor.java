@@ -32,6 +32,7 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
 
     // Kafka Streams reuses the instance after an aborted transaction, so init() sets all of these.
     private ProcessorContext<SinkKey, byte[]> task;
+    private List<String> inputs;
     private Aggregate<?> aggregate;
     private @Nullable SourcePositions positions;
     private @Nullable EmittedCommands emitted;
@@ -77,10 +78,10 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
     public void init(ProcessorContext<SinkKey, byte[]> taskContext) {
         KeyValueStore<Bytes, byte[]> store = taskContext.getStateStore(kind.store());
         task = taskContext;
+        inputs = kind.inputs();
         FoldContext context =
                 new FoldContext(task, new Rows(store), evidence, this::applyBackground);
-        positions =
-                kind.isReplayable() ? new SourcePositions(kind.inputs(), context, consumer) : null;
+        positions = kind.isReplayable() ? new SourcePositions(inputs, context, consumer) : null;
         emitted =
                 kind.repliesToCommands()
                         ? new EmittedCommands(kind.outputs().getFirst(), context, emittedOffsets)
@@ -91,7 +92,7 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
     @Override
     public void process(Record<byte[], byte[]> record) {
         RecordMetadata at = task.recordMetadata().orElseThrow();
-        int source = kind.inputs().indexOf(at.topic());
+        int source = inputs.indexOf(at.topic());
         RecordAnchor anchor = RecordAnchor.of(at.offset(), record.key(), record.value());
         boolean isNew = positions == null || positions.isNew(source, anchor);
         if (positions != null && positions.hasLostAnchor() && kind.repliesToCommands()) {

@@ -3,6 +3,7 @@ package io.cyxcloud.placement.runtime;
 import io.cyxcloud.events.query.AppliedPosition;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.PartitionDigest;
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.placement.store.DigestFilter;
 import io.cyxcloud.placement.store.DigestScan;
 import io.cyxcloud.placement.store.Rows;
@@ -34,7 +35,7 @@ public final class PartitionDigester {
         this.table = table;
         this.open = open;
         this.rows = rows;
-        this.sources = AggregateKind.of(table).inputs();
+        this.sources = AggregateKind.of(table).inputs().stream().map(TopicPrefix::strip).toList();
         this.filter = filter;
     }
 

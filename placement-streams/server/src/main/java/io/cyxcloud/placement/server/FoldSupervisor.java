@@ -22,8 +22,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.CloseOptions.GroupMembershipOperation;
+import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsMetadata;
 import org.jspecify.annotations.Nullable;
@@ -160,7 +160,7 @@ final class FoldSupervisor implements AutoCloseable {
             published = true;
         }
         if (monitor == null) {
-            monitor = new LogMonitor(kafka, PlacementService.APPLICATION_ID, evidence);
+            monitor = new LogMonitor(kafka, PlacementService.applicationId(), evidence);
         }
         if (System.nanoTime() - nextCheckNs >= 0) {
             nextCheckNs = System.nanoTime() + CHECK_EVERY.toNanos();

@@ -8,6 +8,7 @@ import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.CommandLog;
@@ -44,9 +45,7 @@ import org.slf4j.LoggerFactory;
  * the query server. Thread-safe.
  */
 public final class PlacementService implements AutoCloseable {
-    /**
-     * The consumer group id, which is also the prefix of changelog topics and stream thread names.
-     */
+    /** The {@link #applicationId} without the {@link TopicPrefix}. */
     public static final String APPLICATION_ID = "cyx-placement";
 
     /** The timeout of calls made through {@link #metadata}. */
@@ -206,6 +205,11 @@ public final class PlacementService implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns the consumer group id, with which changelogs and transactional ids start. */
+    public static String applicationId() {
+        return TopicPrefix.add(APPLICATION_ID);
+    }
+
     @Override
     public void close() {
         monitor.close();
@@ -218,7 +222,7 @@ public final class PlacementService implements AutoCloseable {
     }
 
     private KafkaStreams newStreams(PlacementConfig config, KafkaAccess kafka, FoldLimits limits) {
-        FoldClients clients = new FoldClients(APPLICATION_ID, served.evidence());
+        FoldClients clients = new FoldClients(applicationId(), served.evidence());
         KafkaStreams streams =
                 new KafkaStreams(
                         PlacementTopology.build(served, limits, clients),

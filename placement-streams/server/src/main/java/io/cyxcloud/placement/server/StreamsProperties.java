@@ -76,10 +76,10 @@ final class StreamsProperties {
 
     static Properties of(PlacementConfig config, KafkaAccess kafka) {
         Map<String, Object> p = new HashMap<>();
-        p.put(StreamsConfig.APPLICATION_ID_CONFIG, PlacementService.APPLICATION_ID);
+        p.put(StreamsConfig.APPLICATION_ID_CONFIG, PlacementService.applicationId());
         p.put(
                 StreamsConfig.CLIENT_ID_CONFIG,
-                PlacementService.APPLICATION_ID + "-" + config.name());
+                PlacementService.applicationId() + "-" + config.name());
         p.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.EXACTLY_ONCE_V2);
         p.put(StreamsConfig.APPLICATION_SERVER_CONFIG, config.endpoint().toString());
         p.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, config.group().threads());

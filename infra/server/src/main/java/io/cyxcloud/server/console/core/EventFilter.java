@@ -15,7 +15,9 @@ import java.util.stream.Collectors;
  */
 public record EventFilter(Set<String> topics, Set<Set<String>> terms) {
     private static final Set<String> HIGH_VOLUME_TOPICS =
-            Topics.HIGH_VOLUME.stream().map(Topic::name).collect(Collectors.toUnmodifiableSet());
+            Topics.HIGH_VOLUME.stream()
+                    .map(Topic::baseName)
+                    .collect(Collectors.toUnmodifiableSet());
 
     public EventFilter {
         topics = Set.copyOf(topics);
