@@ -253,6 +253,11 @@ public final class DevCluster implements AutoCloseable {
         return directory.node(name);
     }
 
+    /** Returns the configuration for tools, which has the operator's certificate. */
+    public ConfigLoader operatorConfig() {
+        return plan.operator();
+    }
+
     /** Returns a copy of a role's configuration. */
     public ConfigLoader configuration(String role) {
         return spec(role).config().copy();

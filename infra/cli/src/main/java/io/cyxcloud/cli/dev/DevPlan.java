@@ -48,6 +48,7 @@ final class DevPlan {
         this.authority = authority;
         this.base =
                 base.copy()
+                        .tls(DevDirectory.operator(directory.root()), ORIGIN)
                         .setIfAbsent("ingest.bytesInFlightMax", BYTES_IN_FLIGHT)
                         .setIfAbsent("placement.sessionTimeout", SESSION_TIMEOUT)
                         .set("kafka.bootstrapServers", ports.bootstrapServers(), ORIGIN)
@@ -68,6 +69,11 @@ final class DevPlan {
     /** Returns the configuration that all roles share. */
     CyxConfig shared() {
         return base.load();
+    }
+
+    /** Returns a copy of the shared configuration, which has the operator's certificate. */
+    ConfigLoader operator() {
+        return base.copy();
     }
 
     List<RoleSpec> brokers() throws IOException {
@@ -242,8 +248,6 @@ final class DevPlan {
     private ConfigLoader withCertificate(ConfigLoader config, PeerRole role, String name)
             throws IOException {
         TlsFiles files = authority.issueIfAbsent(new PeerIdentity(role, name), List.of());
-        return config.set("tls.certificate", files.certificate().toString(), ORIGIN)
-                .set("tls.key", files.key().toString(), ORIGIN)
-                .set("tls.authority", files.authority().toString(), ORIGIN);
+        return config.tls(files, ORIGIN);
     }
 }

@@ -33,7 +33,6 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.testkit.cluster.SharedBroker;
 import io.cyxcloud.testkit.cluster.TestBroker;
 import java.io.PrintWriter;
@@ -79,9 +78,11 @@ class SettlementIT {
     private final String wallet = signer().publicKey().toBase58();
 
     private final KafkaAccess kafka;
+    private final Path clientConfig;
 
     SettlementIT(TestBroker broker) {
-        this.kafka = BrokerLink.access(broker.kafka());
+        this.kafka = broker.access();
+        this.clientConfig = broker.clientConfigFile();
     }
 
     @Test
@@ -168,8 +169,8 @@ class SettlementIT {
                         wallets.toString(),
                         "--gib-hour",
                         GIB_HOUR.toPlainString(),
-                        "--bootstrap",
-                        kafka.bootstrapServers());
+                        "--config",
+                        clientConfig.toString());
         assertThat(status).as("%s", output).isZero();
         return output.toString();
     }

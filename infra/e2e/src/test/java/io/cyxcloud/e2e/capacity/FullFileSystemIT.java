@@ -218,7 +218,7 @@ final class FullFileSystemIT {
     }
 
     private static String accessLog(TestCluster cluster) {
-        KafkaAccess kafka = KafkaAccess.of(cluster.roles().ports().bootstrapServers());
+        KafkaAccess kafka = cluster.kafka();
         StringBuilder records = new StringBuilder();
         EventTail<AccessRecord> tail =
                 new EventTail<>(kafka, Topics.ACCESS_LOG, EventTail.From.BEGINNING);

@@ -3,7 +3,6 @@ package io.cyxcloud.e2e.capacity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.e2e.support.GarbageChecker;
-import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.engine.ShardEngine;
@@ -59,9 +58,7 @@ class GarbageCollectionIT {
             objects.delete("o3");
             objects.abortUpload("u", SIZE);
             CompletableFuture<?> interrupted = objects.createOnly("cut", 40 << 20);
-            GarbageChecker garbage =
-                    new GarbageChecker(
-                            KafkaAccess.of("127.0.0.1:" + cluster.roles().ports().broker()));
+            GarbageChecker garbage = new GarbageChecker(cluster.kafka());
             Awaitility.await("the large write has begun")
                     .atMost(COLLECTION_TIMEOUT)
                     .until(() -> garbage.holdsOrphan() || interrupted.isDone());

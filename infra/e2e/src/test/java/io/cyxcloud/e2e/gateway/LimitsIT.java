@@ -63,7 +63,7 @@ class LimitsIT {
                 S3AsyncClient root = cluster.client();
                 S3AsyncClient alice = user(cluster, "alice");
                 ConsoleClient console = new ConsoleClient(cluster)) {
-            KafkaAccess kafka = KafkaAccess.of(cluster.roles().ports().bootstrapServers());
+            KafkaAccess kafka = cluster.kafka();
             createSixObjects(alice, "z-plain", false);
             createSixObjects(alice, "z-versioned", true);
             usageCoversEveryDay(new UsageStatements(kafka));

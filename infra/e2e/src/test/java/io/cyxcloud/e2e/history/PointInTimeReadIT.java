@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.log.EventTail;
-import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
@@ -91,10 +90,7 @@ class PointInTimeReadIT {
     private LogPosition commitOf(String key) {
         LogPosition[] at = {null};
         EventTail<ObjectCommand> tail =
-                new EventTail<>(
-                        KafkaAccess.of("127.0.0.1:" + cluster.roles().ports().broker()),
-                        Topics.OBJECT_COMMANDS,
-                        EventTail.From.BEGINNING);
+                new EventTail<>(cluster.kafka(), Topics.OBJECT_COMMANDS, EventTail.From.BEGINNING);
         try {
             tail.drain((position, _, command) -> {
                 if (command instanceof CommitObject commit && commit.key().equals(key)) {

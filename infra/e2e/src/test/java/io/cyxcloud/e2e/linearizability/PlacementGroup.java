@@ -1,8 +1,8 @@
 package io.cyxcloud.e2e.linearizability;
 
 import io.cyxcloud.cli.dev.DevCluster;
-import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.placement.server.PlacementService;
+import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.sections.PlacementSection;
 import io.cyxcloud.server.roles.RoleKind;
 import java.time.Duration;
@@ -37,7 +37,7 @@ final class PlacementGroup implements AutoCloseable {
                         cluster.configuration(RoleKind.PLACEMENT.command()).load());
         admin =
                 Admin.create(
-                        KafkaAccess.of(cluster.ports().bootstrapServers())
+                        BrokerLink.access(cluster.operatorConfig().load().kafka())
                                 .with(
                                         Map.of(
                                                 "request.timeout.ms",

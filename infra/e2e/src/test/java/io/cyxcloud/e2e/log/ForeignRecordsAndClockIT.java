@@ -9,8 +9,8 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.runtime.KafkaEmittedOffsets;
-import io.cyxcloud.server.broker.RetentionBackstop;
 import io.cyxcloud.server.backup.DirectoryBackupStore;
+import io.cyxcloud.server.broker.RetentionBackstop;
 import io.cyxcloud.server.quarantine.QuarantineLog;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.TestBroker;
@@ -146,11 +146,10 @@ class ForeignRecordsAndClockIT {
         assertThat(cli(0, "log", "export", "--to", export)).contains("step 1");
         try (TestBroker other =
                 TestBroker.start(Files.createDirectory(directory.resolve("other")))) {
-            String bootstrap = other.kafka().bootstrapServers();
             var _ =
                     new LogImport(other.kafka(), new DirectoryBackupStore(Path.of(export)), _ -> {})
                             .run();
-            KafkaAccess imported = KafkaAccess.of(bootstrap);
+            KafkaAccess imported = other.access();
             assertThat(new KafkaEmittedOffsets(imported).clusterMap().nodes()).hasSize(14);
         }
     }
@@ -240,6 +239,6 @@ class ForeignRecordsAndClockIT {
     }
 
     private static KafkaAccess kafka(TestCluster cluster) {
-        return KafkaAccess.of(cluster.roles().ports().bootstrapServers());
+        return cluster.kafka();
     }
 }

@@ -43,7 +43,7 @@ class LogBytesPerPutIT {
 
     LogBytesPerPutIT(TestCluster cluster, TestBucketClient objects) {
         this.objects = objects;
-        this.log = KafkaAccess.of("127.0.0.1:" + cluster.roles().ports().broker());
+        this.log = cluster.kafka();
     }
 
     @Test

@@ -115,7 +115,7 @@ final class AuditScenario {
 
     /** Makes the log look as if the node had never acknowledged the shard. */
     private void loseAcknowledgement(ShardId shard) {
-        KafkaAccess access = KafkaAccess.of(cluster.roles().ports().bootstrapServers());
+        KafkaAccess access = cluster.kafka();
         try (EventLog log = new EventLog(access, "test", EventLog.Limits.LOW_LATENCY)) {
             log.append(
                             Topics.SHARD_EVENTS,

@@ -34,7 +34,7 @@ final class ChunkEventLog {
     private final KafkaAccess log;
 
     ChunkEventLog(TestCluster cluster) {
-        this.log = KafkaAccess.of("127.0.0.1:" + cluster.roles().ports().broker());
+        this.log = cluster.kafka();
     }
 
     /** Waits until exactly {@code count} chunks are complete and returns them. */

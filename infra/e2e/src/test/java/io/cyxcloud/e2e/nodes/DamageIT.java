@@ -52,7 +52,7 @@ class DamageIT {
             objects.createBucket();
             cluster.awaitHealthy(14);
             objects.put("victim", SIZE);
-            KafkaAccess log = KafkaAccess.of("127.0.0.1:" + cluster.roles().ports().broker());
+            KafkaAccess log = cluster.kafka();
             Awaitility.await("all shards stored")
                     .atMost(Duration.ofSeconds(30))
                     .until(() ->

@@ -86,6 +86,6 @@ final class FalseSuspicionScenario {
     }
 
     private KafkaAccess log() {
-        return KafkaAccess.of(cluster.roles().ports().bootstrapServers());
+        return cluster.kafka();
     }
 }

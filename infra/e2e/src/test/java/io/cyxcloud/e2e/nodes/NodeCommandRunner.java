@@ -25,8 +25,8 @@ final class NodeCommandRunner {
         line.setErr(new PrintWriter(output, true));
         List<String> all = new ArrayList<>(List.of("node"));
         all.addAll(List.of(arguments));
-        all.add("--bootstrap");
-        all.add("127.0.0.1:" + cluster.roles().ports().broker());
+        all.add("--data");
+        all.add(cluster.directory().toString());
         return line.execute(all.toArray(String[]::new));
     }
 

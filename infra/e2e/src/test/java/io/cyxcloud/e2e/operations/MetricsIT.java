@@ -44,7 +44,7 @@ class MetricsIT {
     private final String address;
 
     MetricsIT(TestCluster cluster, TestBucketClient objects) throws IOException {
-        this.kafka = KafkaAccess.of(cluster.roles().ports().bootstrapServers());
+        this.kafka = cluster.kafka();
         this.s3 = objects.client();
         this.bucket = objects.name();
         this.address = GatewayMetricsProbe.address(cluster.directory());

@@ -43,7 +43,7 @@ class LogExportIT {
 
     @Test
     void exportsLogToBucketAndDirectory() throws IOException, InterruptedException {
-        CyxConfig.Kafka kafka = cluster.roles().configuration("gateway").load().kafka();
+        CyxConfig.Kafka kafka = cluster.roles().operatorConfig().load().kafka();
         var root = cluster.roles().credentials();
         try (S3Bucket bucket =
                 new S3Bucket(

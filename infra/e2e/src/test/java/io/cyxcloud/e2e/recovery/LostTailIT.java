@@ -297,7 +297,7 @@ class LostTailIT {
     }
 
     private KafkaAccess kafka() {
-        return KafkaAccess.of(cluster.roles().ports().bootstrapServers());
+        return cluster.kafka();
     }
 
     private String status() {

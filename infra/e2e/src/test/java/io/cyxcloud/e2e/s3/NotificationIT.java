@@ -128,7 +128,7 @@ class NotificationIT {
     }
 
     private List<String> readTopic() {
-        KafkaAccess kafka = KafkaAccess.of(cluster.roles().ports().bootstrapServers());
+        KafkaAccess kafka = cluster.kafka();
         try (KafkaConsumer<String, String> consumer =
                 new KafkaConsumer<>(
                         kafka.with(Map.of("auto.offset.reset", "earliest")),

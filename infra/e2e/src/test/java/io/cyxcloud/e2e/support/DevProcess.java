@@ -2,6 +2,11 @@ package io.cyxcloud.e2e.support;
 
 import static org.awaitility.Awaitility.await;
 
+import io.cyxcloud.cli.dev.DevDirectory;
+import io.cyxcloud.cli.dev.DevPorts;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.config.ConfigLoader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,6 +43,7 @@ public final class DevProcess implements AutoCloseable {
                     "dev.javaFlags=-XX:TieredStopAtLevel=1");
 
     private final Process process;
+    private final Path data;
     private final Path output;
 
     /**
@@ -55,6 +61,7 @@ public final class DevProcess implements AutoCloseable {
         command.addAll(List.of("io.cyxcloud.cli.CyxCloud", "dev", "--data", data.toString()));
         Stream.concat(SETTINGS.stream(), Stream.of(settings))
                 .forEach(setting -> command.addAll(List.of("--set", setting)));
+        this.data = data;
         this.output = output;
         this.process =
                 new ProcessBuilder(command)
@@ -65,6 +72,17 @@ public final class DevProcess implements AutoCloseable {
 
     public ProcessHandle handle() {
         return process.toHandle();
+    }
+
+    /** Returns the operator's connection settings for the brokers of the started cluster. */
+    public KafkaAccess kafka() {
+        String brokers = DevPorts.read(data).orElseThrow().bootstrapServers();
+        return BrokerLink.access(
+                new ConfigLoader()
+                        .tls(DevDirectory.operator(data), "test")
+                        .set("kafka.bootstrapServers", brokers, "test")
+                        .load()
+                        .kafka());
     }
 
     public String output() throws IOException {

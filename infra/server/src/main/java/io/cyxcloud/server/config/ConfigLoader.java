@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.topic.TopicPrefix;
+import io.cyxcloud.events.value.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,6 +81,13 @@ public final class ConfigLoader {
     public ConfigLoader set(String path, String value, String origin) {
         put(path, value, origin);
         return this;
+    }
+
+    /** Sets the keys of the {@code tls} section. */
+    public ConfigLoader tls(TlsFiles files, String origin) {
+        return set("tls.certificate", files.certificate().toString(), origin)
+                .set("tls.key", files.key().toString(), origin)
+                .set("tls.authority", files.authority().toString(), origin);
     }
 
     /** Sets one key unless it is already set. */

@@ -42,7 +42,7 @@ public final class QueryServer implements AutoCloseable {
 
     private static final Duration STOP_MAX = Duration.ofSeconds(10);
     private static final Set<String> ROLES =
-            Set.of("gateway", "repair", "node", "operator", "placement");
+            Set.of("gateway", "repair", "node", "operator", "placement", "console");
     private static final Logger LOG = LoggerFactory.getLogger(QueryServer.class);
 
     private final Vertx vertx;

@@ -2,7 +2,7 @@ package io.cyxcloud.shardstore.protocol;
 
 import java.util.Locale;
 
-/** The role in a process's certificate, which determines its permissions on storage nodes. */
+/** The role in a process's certificate, which determines its permissions. */
 public enum PeerRole {
     NODE,
     GATEWAY,
@@ -10,13 +10,20 @@ public enum PeerRole {
     REPAIR,
     OPERATOR,
     /** Forwards connections and has no shard permissions. */
-    RELAY;
+    RELAY,
+    BROKER,
+    CONSOLE,
+    PROJECTION,
+    NOTIFICATIONS,
+    /** A person or tool that reads events from the log. */
+    ANALYST;
 
     /** Returns whether the role may store shards. */
     public boolean mayPut() {
         return switch (this) {
             case NODE, GATEWAY, REPAIR -> true;
             case PLACEMENT, OPERATOR, RELAY -> false;
+            case BROKER, CONSOLE, PROJECTION, NOTIFICATIONS, ANALYST -> false;
         };
     }
 
@@ -25,6 +32,7 @@ public enum PeerRole {
         return switch (this) {
             case NODE, GATEWAY, REPAIR, OPERATOR -> true;
             case PLACEMENT, RELAY -> false;
+            case BROKER, CONSOLE, PROJECTION, NOTIFICATIONS, ANALYST -> false;
         };
     }
 
@@ -33,6 +41,7 @@ public enum PeerRole {
         return switch (this) {
             case PLACEMENT, REPAIR, OPERATOR -> true;
             case NODE, GATEWAY, RELAY -> false;
+            case BROKER, CONSOLE, PROJECTION, NOTIFICATIONS, ANALYST -> false;
         };
     }
 
@@ -41,6 +50,7 @@ public enum PeerRole {
         return switch (this) {
             case NODE, PLACEMENT, REPAIR, OPERATOR -> true;
             case GATEWAY, RELAY -> false;
+            case BROKER, CONSOLE, PROJECTION, NOTIFICATIONS, ANALYST -> false;
         };
     }
 

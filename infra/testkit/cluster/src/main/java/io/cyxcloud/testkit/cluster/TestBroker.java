@@ -1,5 +1,6 @@
 package io.cyxcloud.testkit.cluster;
 
+import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
@@ -41,6 +42,7 @@ public final class TestBroker implements AutoCloseable {
         settings.set(
                 "kafka.bootstrapServers", "127.0.0.1:" + settings.load().broker().port(), "test");
         TestBroker broker = new TestBroker(directory, settings);
+        Files.writeString(broker.clientConfigFile(), settings.toYaml());
         try (BrokerLink link = new BrokerLink(broker.kafka())) {
             link.awaitBroker();
             var _ = link.createTopics();
@@ -51,6 +53,16 @@ public final class TestBroker implements AutoCloseable {
     /** Returns the configuration for connecting to this broker. */
     public CyxConfig.Kafka kafka() {
         return settings.load().kafka();
+    }
+
+    /** Returns the connection settings, with the operator's permissions. */
+    public KafkaAccess access() {
+        return BrokerLink.access(kafka());
+    }
+
+    /** Returns a file with which commands connect to this broker, given as {@code --config}. */
+    public Path clientConfigFile() {
+        return directory.resolve("client.yaml");
     }
 
     /** Returns the same configuration with a wait limit of one second. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.cyxcloud.cli.dev.DevCluster;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.placement.client.ClusterView;
+import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -53,7 +54,7 @@ public final class TestCluster implements AutoCloseable {
         this.directory = directory;
         this.cluster = cluster;
         this.container = container;
-        this.view = new ClusterView(KafkaAccess.of(cluster.ports().bootstrapServers()));
+        this.view = new ClusterView(kafka());
     }
 
     /** Starts a cluster and returns once it accepts writes. */
@@ -106,6 +107,11 @@ public final class TestCluster implements AutoCloseable {
     /** Returns the cluster's data directory, which commands take as {@code --data}. */
     public Path directory() {
         return directory;
+    }
+
+    /** Returns the connection settings for the brokers, with the operator's permissions. */
+    public KafkaAccess kafka() {
+        return BrokerLink.access(cluster.operatorConfig().load().kafka());
     }
 
     public URI endpoint() {
