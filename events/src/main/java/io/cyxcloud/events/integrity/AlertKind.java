@@ -10,6 +10,8 @@ public enum AlertKind {
     UPGRADE_REQUIRED,
     /** A clock differs from log time by more than log time may advance in one step. */
     CLOCK_JUMP,
+    /** The log is not being backed up or truncated. */
+    CHECKPOINTS_FAILING,
     /** Storage nodes have no capacity for new shards. */
     NODE_DISKS_FULL,
     /** A broker's disk is nearly full. */

@@ -3,6 +3,7 @@ package io.cyxcloud.events.topic;
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketEvent;
+import io.cyxcloud.events.checkpoint.CheckpointEvent;
 import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.ShardEvent;
@@ -195,6 +196,14 @@ public final class Topics {
                     Partitioning.ONE,
                     TopicRetention.FOREVER);
 
+    public static final Topic<CheckpointEvent> CHECKPOINTS =
+            new Topic<>(
+                    "cyx.checkpoints",
+                    "requests for checkpoints, and the status of the log's backup",
+                    CheckpointEvent.class,
+                    Partitioning.ONE,
+                    TopicRetention.DAYS);
+
     public static final Topic<SchemaAdded> SCHEMAS =
             new Topic<>(
                     "cyx.schemas",
@@ -242,12 +251,13 @@ public final class Topics {
                     ACCESS_LOG,
                     USAGE_EVENTS,
                     SETTLEMENT_EVENTS,
+                    CHECKPOINTS,
                     SCHEMAS,
                     QUARANTINE,
                     LOG_INTEGRITY);
 
     /** High-volume topics, which tools show only on request. */
-    public static final Set<Topic<?>> HIGH_VOLUME = Set.of(HEARTBEATS, ACCESS_LOG);
+    public static final Set<Topic<?>> HIGH_VOLUME = Set.of(HEARTBEATS, ACCESS_LOG, CHECKPOINTS);
 
     /**
      * Returns whether the brokers stamp the topic's records. Leases, the history window, usage and

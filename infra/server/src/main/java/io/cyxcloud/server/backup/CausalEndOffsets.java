@@ -1,10 +1,12 @@
 package io.cyxcloud.server.backup;
 
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.server.backup.core.ExportOrder;
 import io.cyxcloud.server.broker.AdminFutures;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.backup.core.ExportOrder;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +21,7 @@ import org.apache.kafka.common.TopicPartition;
  * Takes a causally consistent snapshot of the log's end offsets: the cause of every included record
  * is included too. See {@link ExportOrder}. Blocking and not thread-safe.
  */
-final class CausalEndOffsets {
+public final class CausalEndOffsets {
     /** Longer than any CyxCloud transaction stays open. */
     private static final Duration TRANSACTION_MAX = Duration.ofSeconds(60);
 
@@ -27,28 +29,28 @@ final class CausalEndOffsets {
 
     private final Admin admin;
 
-    CausalEndOffsets(Admin admin) {
+    public CausalEndOffsets(Admin admin) {
         this.admin = admin;
     }
 
     /** Returns the exclusive end offset of each exported partition. */
-    Map<TopicPartition, Long> snapshot() throws InterruptedException {
+    public Map<TopicPartition, Long> snapshot() throws InterruptedException {
         Map<String, Integer> counts = partitionCounts();
         Map<TopicPartition, Long> ends = new HashMap<>();
         for (List<Topic<?>> group : ExportOrder.groups()) {
-            Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
+            List<TopicPartition> partitions = new ArrayList<>();
             for (Topic<?> topic : group) {
                 for (int p = 0; p < counts.getOrDefault(topic.name(), 0); p++) {
-                    latest.put(new TopicPartition(topic.name(), p), OffsetSpec.latest());
+                    partitions.add(new TopicPartition(topic.name(), p));
                 }
             }
-            ends.putAll(committed(latest));
+            ends.putAll(committed(partitions));
         }
         return ends;
     }
 
     /** Returns each partition's start offset, which is 0 unless records were deleted. */
-    Map<TopicPartition, Long> startOffsets(Iterable<TopicPartition> partitions)
+    public Map<TopicPartition, Long> startOffsets(Iterable<TopicPartition> partitions)
             throws InterruptedException {
         Map<TopicPartition, OffsetSpec> earliest = new HashMap<>();
         partitions.forEach(partition -> earliest.put(partition, OffsetSpec.earliest()));
@@ -60,12 +62,13 @@ final class CausalEndOffsets {
      * transaction's markers reach its partitions one by one, so part of it can be readable before
      * the rest.
      */
-    private Map<TopicPartition, Long> committed(Map<TopicPartition, OffsetSpec> latest)
+    public Map<TopicPartition, Long> committed(Collection<TopicPartition> partitions)
             throws InterruptedException {
-        Map<TopicPartition, Long> written = offsets(latest, IsolationLevel.READ_UNCOMMITTED);
+        Map<TopicPartition, Long> written = endOffsets(partitions, IsolationLevel.READ_UNCOMMITTED);
         long startNs = System.nanoTime();
         while (true) {
-            Map<TopicPartition, Long> stable = offsets(latest, IsolationLevel.READ_COMMITTED);
+            Map<TopicPartition, Long> stable =
+                    endOffsets(partitions, IsolationLevel.READ_COMMITTED);
             List<TopicPartition> open =
                     written.keySet().stream()
                             .filter(p -> stable.getOrDefault(p, 0L) < written.getOrDefault(p, 0L))
@@ -80,6 +83,15 @@ final class CausalEndOffsets {
             }
             Thread.sleep(POLL_INTERVAL);
         }
+    }
+
+    /** Returns the current last stable offsets, or the high watermarks. */
+    public Map<TopicPartition, Long> endOffsets(
+            Collection<TopicPartition> partitions, IsolationLevel isolation)
+            throws InterruptedException {
+        Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
+        partitions.forEach(partition -> latest.put(partition, OffsetSpec.latest()));
+        return offsets(latest, isolation);
     }
 
     private Map<TopicPartition, Long> offsets(

@@ -14,7 +14,6 @@ import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +21,6 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -33,9 +31,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Incrementally copies the permanently retained topics to an {@link BackupStore}, resuming after
  * its last step. A step that a crash interrupts does not count and is repeated. Never writes to the
- * log. Blocking and not thread-safe.
+ * log. After a failure other than {@link GapException}, close it and open another. Blocking and not
+ * thread-safe.
  */
 public final class LogExport implements AutoCloseable {
+    /** The log was truncated beyond the last step. */
+    public static final class GapException extends OperatorException {
+        private static final long serialVersionUID = 1L;
+
+        GapException(String message) {
+            super(message);
+        }
+    }
+
     /**
      * The uncompressed record bytes per step. A step can exceed this by the records already
      * fetched.
@@ -56,13 +64,13 @@ public final class LogExport implements AutoCloseable {
     private final CausalEndOffsets endOffsets;
     private final LogReader reader;
     private final BackupStore archive;
-    private final int stepBytesMax;
     private final ManifestChain chain;
     private final Consumer<StepManifest> onStep;
     private final LogIdentity identity;
     private final String cluster;
     private final Map<TopicPartition, Long> next = new HashMap<>();
     private @Nullable Link last;
+    private long nextNumber = 1;
 
     /**
      * Opens the export and finds the archive's last step.
@@ -72,19 +80,20 @@ public final class LogExport implements AutoCloseable {
      */
     public LogExport(KafkaAccess kafka, BackupStore archive, Consumer<StepManifest> onStep)
             throws IOException, InterruptedException {
-        this(kafka, archive, STEP_BYTES_MAX, onStep);
+        this(kafka, archive, onStep, true);
     }
 
-    /**
-     * Opens the export with a smaller step size, to save memory.
-     *
-     * @param stepBytesMax the uncompressed record bytes per step
-     */
-    LogExport(
-            KafkaAccess kafka, BackupStore archive, int stepBytesMax, Consumer<StepManifest> onStep)
+    /** Opens an export that ignores existing steps. Call {@link #startAt} before running it. */
+    public static LogExport unchained(
+            KafkaAccess kafka, BackupStore archive, Consumer<StepManifest> onStep)
+            throws IOException, InterruptedException {
+        return new LogExport(kafka, archive, onStep, false);
+    }
+
+    private LogExport(
+            KafkaAccess kafka, BackupStore archive, Consumer<StepManifest> onStep, boolean resume)
             throws IOException, InterruptedException {
         this.archive = archive;
-        this.stepBytesMax = stepBytesMax;
         this.chain = new ManifestChain(archive);
         this.onStep = onStep;
         this.admin = Admin.create(kafka.with(Map.of("client.id", "cyxcloud-export")));
@@ -92,8 +101,8 @@ public final class LogExport implements AutoCloseable {
         this.reader = reader(kafka);
         try {
             this.identity = new LogIdentity(kafka, admin);
-            this.cluster = identity.current();
-            this.last = chain.last().orElse(null);
+            this.cluster = identity.current().toString();
+            this.last = resume ? chain.last().orElse(null) : null;
             if (last != null) {
                 resume(last.manifest());
             }
@@ -103,10 +112,38 @@ public final class LogExport implements AutoCloseable {
         }
     }
 
+    /** Returns the last step that this export has found or written. */
+    public Optional<StepManifest> last() {
+        return Optional.ofNullable(last).map(Link::manifest);
+    }
+
+    /**
+     * Starts a new chain. A checkpoint must supply the records before the offsets.
+     *
+     * @param number the number of the next step, higher than that of all existing steps
+     */
+    public void startAt(long number, Map<String, List<Long>> offsets) {
+        if (number < nextNumber) {
+            throw new IllegalArgumentException("step " + number + " is already taken");
+        }
+        last = null;
+        nextNumber = number;
+        next.clear();
+        next.putAll(Offsets.byPartition(offsets));
+    }
+
+    /** Starts a new chain after all existing steps, at the first records that the log still has. */
+    public void startAtBeginning() throws IOException, InterruptedException {
+        List<Long> numbers = chain.numbers();
+        startAt(
+                numbers.isEmpty() ? nextNumber : Math.max(nextNumber, numbers.getLast() + 1),
+                Offsets.byTopic(endOffsets.startOffsets(endOffsets.snapshot().keySet())));
+    }
+
     private void requireSameLog(String exported, String current) {
         if (!exported.equals(current)) {
             throw new OperatorException(
-                    ("%s has the log of the Kafka cluster %s, but this is %s: export an imported or"
+                    ("%s has the log %s, but this is %s: export an imported or"
                                     + " reconciled log to a new location")
                             .formatted(archive, exported, current));
         }
@@ -114,12 +151,8 @@ public final class LogExport implements AutoCloseable {
 
     private void resume(StepManifest done) {
         requireSameLog(done.logId(), cluster);
-        done.endOffsets()
-                .forEach((topic, ends) -> {
-                    for (int p = 0; p < ends.size(); p++) {
-                        next.put(new TopicPartition(topic, p), ends.get(p));
-                    }
-                });
+        next.putAll(Offsets.byPartition(done.endOffsets()));
+        nextNumber = done.number() + 1;
     }
 
     /**
@@ -128,7 +161,12 @@ public final class LogExport implements AutoCloseable {
      * @return the last step, or empty if there was nothing new
      */
     public Optional<StepManifest> run() throws IOException, InterruptedException {
-        return run(System.currentTimeMillis(), endOffsets.snapshot());
+        return run(System.currentTimeMillis(), endOffsets.snapshot(), false);
+    }
+
+    /** Like {@link #run()}, but writes a step even if there is nothing new. */
+    public StepManifest runAlways() throws IOException, InterruptedException {
+        return run(System.currentTimeMillis(), endOffsets.snapshot(), true).orElseThrow();
     }
 
     /**
@@ -143,19 +181,19 @@ public final class LogExport implements AutoCloseable {
                         .filter(end ->
                                 !IDLE_TICK_TOPICS.contains(TopicPrefix.strip(end.getKey().topic())))
                         .anyMatch(end -> end.getValue() > next.getOrDefault(end.getKey(), 0L));
-        return changed ? run(nowMs, ends) : Optional.empty();
+        return changed ? run(nowMs, ends, false) : Optional.empty();
     }
 
-    private Optional<StepManifest> run(long nowMs, Map<TopicPartition, Long> ends)
+    private Optional<StepManifest> run(long nowMs, Map<TopicPartition, Long> ends, boolean always)
             throws IOException, InterruptedException {
-        requireSameLog(cluster, identity.current());
+        requireSameLog(cluster, identity.current().toString());
         requireContiguous(ends);
         Map<TopicPartition, Long> starts = new HashMap<>(next);
         starts.keySet().retainAll(ends.keySet());
         reader.seek(starts);
-        Optional<StepManifest> manifest = step(ends, nowMs);
+        Optional<StepManifest> manifest = step(ends, nowMs, always);
         while (manifest.isPresent() && !manifest.get().consistent()) {
-            manifest = step(ends, nowMs);
+            manifest = step(ends, nowMs, always);
         }
         return manifest;
     }
@@ -167,7 +205,7 @@ public final class LogExport implements AutoCloseable {
             TopicPartition partition = end.getKey();
             long from = next.computeIfAbsent(partition, _ -> 0L);
             if (startOffsets.getOrDefault(partition, 0L) > from) {
-                throw new OperatorException(
+                throw new GapException(
                         "%s begins at %d: earlier records were deleted before they were exported"
                                 .formatted(partition, startOffsets.get(partition)));
             }
@@ -179,8 +217,9 @@ public final class LogExport implements AutoCloseable {
         }
     }
 
-    private Optional<StepManifest> step(Map<TopicPartition, Long> ends, long nowMs)
-            throws IOException {
+    private Optional<StepManifest> step(Map<TopicPartition, Long> ends, long nowMs, boolean always)
+            throws IOException, InterruptedException {
+        Map<String, List<Long>> starts = Offsets.byTopic(next);
         LongSummaryStatistics sizes = new LongSummaryStatistics();
         boolean consistent;
         byte[] file;
@@ -188,7 +227,7 @@ public final class LogExport implements AutoCloseable {
             consistent =
                     reader.readTo(
                             ends,
-                            _ -> sizes.getSum() < stepBytesMax,
+                            _ -> sizes.getSum() < STEP_BYTES_MAX,
                             record -> {
                                 LoggedRecord logged = logged(record);
                                 records.add(logged);
@@ -202,52 +241,55 @@ public final class LogExport implements AutoCloseable {
                     e);
         }
         int count = Math.toIntExact(sizes.getCount());
-        ends.forEach(
-                (partition, end) -> next.put(partition, Math.min(end, reader.position(partition))));
-        if (count == 0 && (last == null || last.manifest().consistent())) {
+        if (count == 0 && !always && (last == null || last.manifest().consistent())) {
             return Optional.empty();
         }
-        return Optional.of(add(file, count, consistent, nowMs));
+        ends.forEach(
+                (partition, end) -> next.put(partition, Math.min(end, reader.position(partition))));
+        requireSameLog(cluster, identity.current().toString()); // The read may have taken long.
+        return Optional.of(add(file, count, consistent, nowMs, starts));
     }
 
-    private StepManifest add(byte[] file, int recordCount, boolean consistent, long nowMs)
+    private StepManifest add(
+            byte[] file,
+            int recordCount,
+            boolean consistent,
+            long nowMs,
+            Map<String, List<Long>> starts)
             throws IOException {
         Link before = last;
-        long number = before == null ? 1 : before.manifest().number() + 1;
         String digest = ManifestChain.digest(file);
         StepManifest manifest =
                 new StepManifest(
                         StepManifest.FORMAT,
-                        number,
+                        nextNumber,
                         before == null ? "" : before.digest(),
                         nowMs,
                         cluster,
                         consistent,
-                        StepManifest.recordsName(number, digest),
+                        StepManifest.recordsName(nextNumber, digest),
                         digest,
                         recordCount,
                         before == null ? 0 : before.manifest().recordsSoFar(),
-                        byTopic());
+                        starts,
+                        Offsets.byTopic(next));
         // the name is content-addressed, so an existing file is identical
         var _ = archive.create(manifest.file(), file);
-        last = chain.add(manifest);
+        Link added = chain.add(manifest);
+        // Steps are deleted oldest first, so a number that was used before has no predecessor.
+        if (before != null && !chain.exists(before.manifest().number())) {
+            throw new OperatorException(archive + ": another writer has continued the chain");
+        }
+        last = added;
+        nextNumber++;
         onStep.accept(manifest);
         return manifest;
     }
 
-    private Map<String, List<Long>> byTopic() {
-        Map<String, List<Long>> ends = new TreeMap<>();
-        next.keySet().stream()
-                .sorted((a, b) -> Integer.compare(a.partition(), b.partition()))
-                .forEach(partition ->
-                        ends.computeIfAbsent(partition.topic(), _ -> new ArrayList<>())
-                                .add(next.getOrDefault(partition, 0L)));
-        return ends;
-    }
-
-    private static LoggedRecord logged(ConsumerRecord<byte[], byte[]> record) {
+    /** Converts a record to its form in steps and checkpoints. */
+    public static LoggedRecord logged(ConsumerRecord<byte[], byte[]> record) {
         return new LoggedRecord(
-                record.topic(),
+                TopicPrefix.strip(record.topic()),
                 record.partition(),
                 record.offset(),
                 record.timestamp(),
@@ -268,7 +310,8 @@ public final class LogExport implements AutoCloseable {
         admin.close(Duration.ofSeconds(1));
     }
 
-    private static LogReader reader(KafkaAccess kafka) {
+    /** Opens a reader for bulk copies, which fails instead of skipping truncated records. */
+    public static LogReader reader(KafkaAccess kafka) {
         return new LogReader(
                 kafka,
                 Map.of(

@@ -4,53 +4,60 @@ import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.server.backup.core.LogId;
 import io.cyxcloud.server.broker.AdminFutures;
 import io.cyxcloud.server.error.OperatorException;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Identifies the log that an export continues. A reconciliation replaces the derived topics, so
- * each generation is a different log. Blocking and not thread-safe.
- */
-final class LogIdentity {
-    private final TopicPartition integrity = new TopicPartition(Topics.LOG_INTEGRITY.name(), 0);
-
+/** Determines the {@link LogId} of the log on the brokers. Blocking and not thread-safe. */
+public final class LogIdentity {
     private final KafkaAccess kafka;
     private final Admin admin;
-    private final String clusterId;
     private IntegrityState state = IntegrityState.INITIAL;
+    private String topicId = "";
     private long readUpTo;
 
-    LogIdentity(KafkaAccess kafka, Admin admin) throws InterruptedException {
+    /** Does not take ownership of the admin client. */
+    public LogIdentity(KafkaAccess kafka, Admin admin) {
         this.kafka = kafka;
         this.admin = admin;
-        this.clusterId = AdminFutures.get(admin.describeCluster().clusterId());
+    }
+
+    /** Returns the log's id, whether or not the log is intact. */
+    public LogId read() throws InterruptedException {
+        String topic = Topics.LOG_INTEGRITY.name();
+        TopicPartition partition = new TopicPartition(topic, 0);
+        var described = admin.describeTopics(List.of(topic)).allTopicNames();
+        var end = admin.listOffsets(Map.of(partition, OffsetSpec.latest()));
+        String id =
+                Objects.requireNonNull(AdminFutures.get(described).get(topic)).topicId().toString();
+        long endOffset = AdminFutures.get(end.partitionResult(partition)).offset();
+        if (endOffset != readUpTo || !id.equals(topicId)) {
+            state = endOffset == 0 ? IntegrityState.INITIAL : IntegrityView.read(kafka);
+            readUpTo = endOffset;
+            topicId = id;
+        }
+        return new LogId(state.generation(), id);
     }
 
     /**
-     * Returns the Kafka cluster id, followed by the generation unless that is 0.
+     * Returns the id of an intact log.
      *
-     * @throws OperatorException if the log has lost records and is not yet reconciled; the export
-     *     may have the only copy of them, and must not be mixed with their replacements
+     * @throws OperatorException if the log has lost records and is not yet reconciled; a backup may
+     *     have the only copy of them, and must not be mixed with their replacements
      */
-    String current() throws InterruptedException {
-        long end =
-                AdminFutures.get(
-                                admin.listOffsets(Map.of(integrity, OffsetSpec.latest()))
-                                        .partitionResult(integrity))
-                        .offset();
-        if (end != readUpTo) {
-            state = IntegrityView.read(kafka);
-            readUpTo = end;
-        }
+    public LogId current() throws InterruptedException {
+        LogId id = read();
         if (!state.isIntact()) {
             throw new OperatorException(
                     "the log has lost records, and cannot be exported before 'cyxcloud log"
                             + " reconcile' has run");
         }
-        return state.generation() == 0 ? clusterId : clusterId + "." + state.generation();
+        return id;
     }
 }

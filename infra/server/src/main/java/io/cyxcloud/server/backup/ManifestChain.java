@@ -7,8 +7,8 @@ import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.LoggedRecord;
-import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.backup.core.StepManifest;
+import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.shardstore.hash.Blake3;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,12 +16,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The hash-linked manifests of an export. Each step is verified when it is read. Not thread-safe.
  */
 public final class ManifestChain {
 
+    private static final Pattern MANIFEST = Pattern.compile("\\d{10}\\.json");
+    private static final Pattern FILE = Pattern.compile("\\d{10}(\\.json|-\\w+\\.avro)");
     private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.forEvents(LoggedRecord.class);
 
     /**
@@ -37,23 +41,38 @@ public final class ManifestChain {
         this.archive = archive;
     }
 
-    /** Finds the last step with a binary search, which takes at most a few dozen lookups. */
+    /** Returns the numbers of the existing steps, in ascending order. */
+    public List<Long> numbers() throws IOException {
+        return archive.list("").stream()
+                .filter(name -> MANIFEST.matcher(name).matches())
+                .map(ManifestChain::number)
+                .toList();
+    }
+
+    /** Returns the step with the highest number. */
     public Optional<Link> last() throws IOException {
-        long existing = 0;
-        long missing = 1;
-        while (exists(missing)) {
-            existing = missing;
-            missing *= 2;
+        List<Long> numbers = numbers();
+        return numbers.isEmpty() ? Optional.empty() : Optional.of(read(numbers.getLast()));
+    }
+
+    /**
+     * Deletes the files of all steps before a number, oldest first.
+     *
+     * @return the names of the files
+     */
+    public List<String> deleteBefore(long number) throws IOException {
+        List<String> names =
+                archive.list("").stream()
+                        .filter(name -> FILE.matcher(name).matches() && number(name) < number)
+                        .toList();
+        for (String name : names) {
+            archive.delete(name);
         }
-        while (missing - existing > 1) {
-            long middle = (existing + missing) >>> 1;
-            if (exists(middle)) {
-                existing = middle;
-            } else {
-                missing = middle;
-            }
-        }
-        return existing == 0 ? Optional.empty() : Optional.of(read(existing));
+        return names;
+    }
+
+    private static long number(String name) {
+        return Long.parseLong(name.split("[-.]", 2)[0]);
     }
 
     /**
@@ -65,7 +84,7 @@ public final class ManifestChain {
         Link last =
                 last().orElseThrow(() -> new OperatorException("there is no export in " + archive));
         while (!last.manifest().consistent()) {
-            if (last.manifest().number() == 1) {
+            if (last.manifest().previousDigest().isEmpty()) {
                 throw new OperatorException(archive + ": the first export never completed");
             }
             last = read(last.manifest().number() - 1);
@@ -74,24 +93,55 @@ public final class ManifestChain {
     }
 
     /**
-     * Reads all steps up to the given one, in order.
+     * Reads all steps from the origin of the log up to the given one, in order.
      *
      * @param sink receives each manifest and its records
      * @throws OperatorException if a step is missing, damaged, or from another export
      */
     public void scan(StepManifest last, BiConsumer<StepManifest, List<LoggedRecord>> sink)
             throws IOException {
-        String previous = "";
-        for (long number = 1; number <= last.number(); number++) {
+        scan(0, last, sink);
+    }
+
+    /**
+     * Reads the steps after a number, up to the given one, in order.
+     *
+     * @param after a checkpoint's step, which need not exist; 0 to read from the origin of the log
+     * @throws OperatorException if a step is missing, damaged, or does not continue the one before
+     */
+    public void scan(
+            long after, StepManifest last, BiConsumer<StepManifest, List<LoggedRecord>> sink)
+            throws IOException {
+        Link previous = after > 0 && after < last.number() ? findIntact(after) : null;
+        for (long number = after + 1; number <= last.number(); number++) {
             Link link = read(number);
-            if (!link.manifest().previousDigest().equals(previous)) {
+            if (number == 1 && !link.manifest().isOrigin()) {
+                throw new OperatorException(
+                        archive + " begins in the middle of the log, and needs a checkpoint");
+            }
+            if (previous != null && !follows(link.manifest(), previous)) {
                 throw new OperatorException(
                         "%s does not follow the previous manifest: one of them belongs to another export"
                                 .formatted(StepManifest.manifestName(number)));
             }
-            previous = link.digest();
+            previous = link;
             sink.accept(link.manifest(), records(link.manifest()));
         }
+    }
+
+    /** A checkpoint replaces its own step, so that step may be lost. */
+    private @Nullable Link findIntact(long number) {
+        try {
+            return read(number);
+        } catch (IOException | OperatorException e) {
+            return null;
+        }
+    }
+
+    private static boolean follows(StepManifest step, Link previous) {
+        return step.previousDigest().isEmpty()
+                ? step.startOffsets().equals(previous.manifest().endOffsets())
+                : step.previousDigest().equals(previous.digest());
     }
 
     /**
@@ -125,7 +175,12 @@ public final class ManifestChain {
         }
     }
 
-    private List<LoggedRecord> records(StepManifest manifest) throws IOException {
+    /**
+     * Reads a step's records.
+     *
+     * @throws OperatorException if its file is missing or damaged
+     */
+    public List<LoggedRecord> records(StepManifest manifest) throws IOException {
         byte[] content =
                 archive.find(manifest.file())
                         .orElseThrow(() ->
@@ -170,7 +225,7 @@ public final class ManifestChain {
         return Blake3.hash(content).toHex();
     }
 
-    private boolean exists(long number) throws IOException {
-        return archive.find(StepManifest.manifestName(number)).isPresent();
+    boolean exists(long number) throws IOException {
+        return !archive.list(StepManifest.manifestName(number)).isEmpty();
     }
 }

@@ -164,6 +164,9 @@ public final class BrokerServer implements AutoCloseable {
                         Map.entry("log.dirs", directory.toString()),
                         Map.entry(
                                 "log.segment.bytes", String.valueOf(config.segmentSize().bytes())),
+                        // truncated segments stay on disk until the next check, which is cheap
+                        Map.entry("log.retention.check.interval.ms", "2000"),
+                        Map.entry("log.initial.task.delay.ms", "2000"),
                         Map.entry("log.index.size.max.bytes", "1048576"),
                         // Sync every batch before it is acknowledged or visible to consumers. As
                         // a broker default it also covers existing topics, changelogs, consumer

@@ -4,7 +4,7 @@ package io.cyxcloud.server.error;
  * A problem that the operator must fix. The message is a single line that names the problem and its
  * location.
  */
-public final class OperatorException extends RuntimeException {
+public class OperatorException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     public OperatorException(String message) {

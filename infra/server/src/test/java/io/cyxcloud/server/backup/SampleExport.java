@@ -47,6 +47,7 @@ public final class SampleExport {
                         digest,
                         records.size(),
                         before == null ? 0 : before.manifest().recordsSoFar(),
+                        before == null ? Map.of() : before.manifest().endOffsets(),
                         ends(before == null ? Map.of() : before.manifest().endOffsets(), records));
         var _ = archive.create(manifest.file(), file);
         return chain.add(manifest);

@@ -4,6 +4,7 @@ import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import java.util.List;
+import java.util.Map;
 
 /** The aggregates of the placement service, with the store and the topics of each. */
 @SuppressWarnings("ImmutableEnumChecker") // The lists and topics are immutable.
@@ -76,6 +77,17 @@ public enum AggregateKind {
      */
     public boolean isReplayable() {
         return this != MEMBERSHIP;
+    }
+
+    /**
+     * Returns the Kafka settings of the store's changelog that differ from those of a compacted
+     * topic. A changelog that checkpoints cover loses records only by truncation, so that it is
+     * complete if it starts at offset 0.
+     */
+    public Map<String, String> changelogSettings() {
+        return isReplayable()
+                ? Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1")
+                : Map.of();
     }
 
     /** Returns whether the only input is a topic of commands whose senders wait for the replies. */

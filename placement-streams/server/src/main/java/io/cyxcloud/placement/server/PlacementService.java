@@ -162,6 +162,16 @@ public final class PlacementService implements AutoCloseable {
                                 .formatted(owned, partitions, restores.describe()));
     }
 
+    /**
+     * Returns whether this instance does the work that one instance does for the whole cluster. It
+     * is the owner of the bucket partition, unless it knows that the log has lost records. After a
+     * pause, two instances can lead for a short time.
+     */
+    public boolean isLeader() {
+        return served.applied(MetadataTable.BUCKETS).containsKey(0)
+                && served.evidence().finding().isEmpty();
+    }
+
     /** Returns the reason why this instance cannot serve queries normally, or empty if it can. */
     public Optional<String> problem() {
         Optional<String> problem = folds.problem();

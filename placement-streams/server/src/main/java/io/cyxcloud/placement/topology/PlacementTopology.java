@@ -17,7 +17,6 @@ import io.cyxcloud.placement.runtime.SinkKey;
 import io.cyxcloud.placement.runtime.SourceSeek;
 import io.cyxcloud.placement.store.CoalescingStore;
 import io.cyxcloud.placement.store.Rows;
-import java.util.Map;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
@@ -131,7 +130,7 @@ public final class PlacementTopology {
                                 Serdes.Bytes(),
                                 Serdes.ByteArray())
                         .withCachingDisabled()
-                        .withLoggingEnabled(Map.of());
+                        .withLoggingEnabled(kind.changelogSettings());
         boolean isOnDataPath = kind == AggregateKind.OBJECTS || kind == AggregateKind.CHUNKS;
         return isOnDataPath ? new CoalescingStore.Builder(store) : store;
     }

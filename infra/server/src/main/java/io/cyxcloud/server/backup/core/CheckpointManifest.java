@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  * prefix, and their lists are indexed by partition. The component names are the JSON field names of
  * the stored format.
  *
- * @param number increases within a log, from 1
+ * @param number increases within a log; the leader uses the number of the step, which no other
+ *     leader can write
  * @param createdMs a time before the first offset was taken, Unix ms
  * @param step the consistent step whose end offsets these are
  * @param stores the state, which has folded each input up to some offset in the range

@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
  * with a higher generation.
  *
  * @param generation the generation in {@code cyx.log-integrity}, from 0
- * @param cluster the Kafka cluster id
+ * @param cluster the Kafka topic id of {@code cyx.log-integrity}, which differs between two
+ *     clusters even if they share their brokers
  */
 public record LogId(long generation, String cluster) {
     private static final Pattern TEXT = Pattern.compile("(\\d{6,18})-([^/]+)");

@@ -12,16 +12,18 @@ import java.util.TreeMap;
  * stored format.
  *
  * @param format the format version of the manifest and its file
- * @param number the step number, contiguous from 1
- * @param previousDigest the BLAKE3 of the previous manifest in hex; empty for the first
+ * @param number the step number, which counts from 1; old steps may have been deleted
+ * @param previousDigest the BLAKE3 of the previous manifest in hex; empty if this step starts a
+ *     chain
  * @param createdMs when the end offsets were taken, in Unix ms
- * @param logId the id of the exported Kafka cluster, and its generation unless that is 0
+ * @param logId the text of the {@link LogId}
  * @param consistent whether the export is causally consistent at this step; an import stops after
  *     the last such step
  * @param file the name of the records file
  * @param blake3 the BLAKE3 of the records file in hex
  * @param recordCount the number of records in the file
  * @param recordsBefore the number of records in earlier files
+ * @param startOffsets the first offset of each partition that this step covers, by topic
  * @param endOffsets the first unexported offset of each partition, by topic
  */
 public record StepManifest(
@@ -35,12 +37,19 @@ public record StepManifest(
         String blake3,
         long recordCount,
         long recordsBefore,
+        Map<String, List<Long>> startOffsets,
         Map<String, List<Long>> endOffsets) {
     /** The format that this version writes and reads. */
-    public static final int FORMAT = 4;
+    public static final int FORMAT = 5;
 
     public StepManifest {
+        startOffsets = new TreeMap<>(startOffsets);
         endOffsets = new TreeMap<>(endOffsets);
+    }
+
+    /** Returns whether the step begins with the first record that the log ever had. */
+    public boolean isOrigin() {
+        return startOffsets.values().stream().flatMap(List::stream).allMatch(start -> start == 0);
     }
 
     /** Returns the file name of a step's manifest. */

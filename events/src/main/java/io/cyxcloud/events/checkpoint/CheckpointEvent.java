@@ -1,0 +1,72 @@
+package io.cyxcloud.events.checkpoint;
+
+import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.events.integrity.AlertKind;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Records of {@code cyx.checkpoints}. Times are Unix ms on the leader's clock. Immutable. */
+public sealed interface CheckpointEvent {
+    /**
+     * Asks the leader for a checkpoint of everything that was acknowledged before this record.
+     *
+     * @param truncate whether to truncate the log behind it regardless of the retention window
+     */
+    record CheckpointRequested(boolean truncate) implements CheckpointEvent {}
+
+    /**
+     * The leader's status. The next leader continues from the last one.
+     *
+     * @param activity the work in progress, for operators; empty if there is none
+     * @param requestsDoneBefore the requests before this offset of the topic are complete
+     * @param recoveryPointMs all changes before this time are on the nodes; 0 if none are
+     * @param changedMs when the leader last found a change that it did not cause itself
+     * @param checkpointNumber the newest verified checkpoint; 0 if there is none
+     * @param checkpointMs when that checkpoint began; 0 if there is none
+     * @param logBytes the size of the truncated topics, per replica
+     * @param logBytesMax the value of {@code log.retentionSize}
+     * @param purgedBeforeMs objects removed before this time are in no record or backup file
+     * @param failure why the last attempt failed; empty if it succeeded
+     * @param failingSinceMs the first of the consecutive failures; 0 if there is none
+     */
+    record CheckpointStatus(
+            long atMs,
+            String activity,
+            long requestsDoneBefore,
+            long recoveryPointMs,
+            long changedMs,
+            long checkpointNumber,
+            long checkpointMs,
+            long checkpointBytes,
+            long logBytes,
+            long logBytesMax,
+            long purgedBeforeMs,
+            String failure,
+            long failingSinceMs)
+            implements CheckpointEvent {
+        /** The status of a log that never had a leader. */
+        public static final CheckpointStatus NONE =
+                new CheckpointStatus(0, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, "", 0);
+
+        /** Outlasts the restart of a node or a broker. */
+        private static final long FAILING_MS_MAX = 5 * 60_000;
+
+        /** A leader reports at least once a minute, except during a long operation. */
+        private static final long SILENCE_MS_MAX = 60 * 60_000;
+
+        /** Returns the conditions that need an operator. */
+        public List<Alert> alerts(long nowMs) {
+            List<String> messages = new ArrayList<>();
+            if (failingSinceMs > 0 && atMs - failingSinceMs >= FAILING_MS_MAX) {
+                messages.add("the log is not being backed up or truncated: " + failure);
+            } else if (atMs > 0 && nowMs - atMs >= SILENCE_MS_MAX) {
+                messages.add(
+                        "no metadata instance has checked the log's backup for an hour: check"
+                                + " log.checkpoints and the instances' logs");
+            }
+            return messages.stream()
+                    .map(message -> new Alert(AlertKind.CHECKPOINTS_FAILING, false, message))
+                    .toList();
+        }
+    }
+}
