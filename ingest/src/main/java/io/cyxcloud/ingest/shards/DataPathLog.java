@@ -16,6 +16,21 @@ public interface DataPathLog {
 
     CompletableFuture<?> append(ShardEvent event);
 
+    /** Returns an implementation that discards events, for readers without an event log. */
+    static DataPathLog none() {
+        return new DataPathLog() {
+            @Override
+            public CompletableFuture<?> append(PlacementEvent event) {
+                return CompletableFuture.completedFuture(null);
+            }
+
+            @Override
+            public CompletableFuture<?> append(ShardEvent event) {
+                return CompletableFuture.completedFuture(null);
+            }
+        };
+    }
+
     /** Returns an implementation backed by the real event log. */
     static DataPathLog of(EventLog log) {
         return new DataPathLog() {

@@ -16,6 +16,7 @@ public interface BackupStore {
      * Returns a file's content; empty if it does not exist.
      *
      * @throws IOException if it cannot be read, or its existence cannot be determined
+     * @throws io.cyxcloud.server.error.OperatorException if it is permanently damaged
      */
     Optional<byte[]> find(String name) throws IOException;
 

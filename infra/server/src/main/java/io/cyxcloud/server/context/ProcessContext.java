@@ -2,6 +2,7 @@ package io.cyxcloud.server.context;
 
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.QueryEndpoint;
@@ -11,6 +12,7 @@ import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.placement.client.StateDigests;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.config.sections.KeySection;
 import io.cyxcloud.server.config.sections.SchemaSection;
 import io.cyxcloud.server.config.sections.TlsSection;
 import io.cyxcloud.server.metrics.HealthChecks;
@@ -54,6 +56,7 @@ public final class ProcessContext implements AutoCloseable {
     private @Nullable EventLogHeartbeats heartbeats;
     private @Nullable NetThreads netThreads;
     private @Nullable Traces traces;
+    private @Nullable KeyRing keys;
     private @Nullable Metadata localMetadata;
     private @Nullable Metadata remoteMetadata;
 
@@ -214,6 +217,17 @@ public final class ProcessContext implements AutoCloseable {
 
     public CommandLog commandLog() {
         return CommandLog.of(foregroundLog());
+    }
+
+    /**
+     * Returns the cluster's keys. The key file is opened on first use and never created, so a role
+     * may start before the gateway that creates it.
+     */
+    public synchronized KeyRing keys(CyxConfig callerConfig) {
+        if (keys == null) {
+            keys = KeySection.openOnFirstUse(callerConfig.ingest());
+        }
+        return keys;
     }
 
     /** Creates a shard client on this process's event loops. The caller must close it. */

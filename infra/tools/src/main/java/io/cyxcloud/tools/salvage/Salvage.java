@@ -2,8 +2,6 @@ package io.cyxcloud.tools.salvage;
 
 import static java.util.Objects.requireNonNull;
 
-import io.cyxcloud.events.chunk.PlacementEvent;
-import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
@@ -21,6 +19,7 @@ import io.cyxcloud.ingest.keys.KeyChoice;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.pack.PackedBodies;
 import io.cyxcloud.ingest.shards.DataPathLog;
+import io.cyxcloud.server.clusterfiles.OfflineDisks;
 import io.cyxcloud.tools.salvage.StreamLabelScanner.Coding;
 import io.cyxcloud.tools.salvage.core.FoundObject;
 import io.cyxcloud.tools.salvage.core.FoundStream;
@@ -38,7 +37,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.LongAdder;
@@ -93,7 +91,12 @@ public final class Salvage implements AutoCloseable {
             ChunkDirectory directory = disks.directory(storageClass);
             DataPath path =
                     new DataPath(
-                            IngestConfig.DEFAULT, directory, disks, keys, new NoOpLog(), "salvage");
+                            IngestConfig.DEFAULT,
+                            directory,
+                            disks,
+                            keys,
+                            DataPathLog.none(),
+                            "salvage");
             codings.add(new Coding(storageClass, directory, path));
         }
         this.inlineBodies = new InlineBodies(keys);
@@ -257,18 +260,5 @@ public final class Salvage implements AutoCloseable {
     @Override
     public void close() {
         disks.close();
-    }
-
-    /** Discards events, because salvage runs without an event log. */
-    private static final class NoOpLog implements DataPathLog {
-        @Override
-        public CompletableFuture<?> append(PlacementEvent event) {
-            return CompletableFuture.completedFuture(null);
-        }
-
-        @Override
-        public CompletableFuture<?> append(ShardEvent event) {
-            return CompletableFuture.completedFuture(null);
-        }
     }
 }

@@ -7,11 +7,13 @@ import io.cyxcloud.events.object.PackLabel;
 import io.cyxcloud.events.object.PackShape;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.ingest.DataPath;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.pack.PackStore;
 import io.cyxcloud.ingest.read.LabelReader.LabelledChunk;
+import io.cyxcloud.server.clusterfiles.OfflineDisks;
 import io.cyxcloud.tools.salvage.core.FoundStream;
 import io.cyxcloud.tools.salvage.core.PackedVersions;
 import java.io.IOException;
@@ -50,8 +52,10 @@ final class StreamLabelScanner {
     List<FoundStream> run() throws IOException {
         Optional<StreamId> stream = disks.nextStream(Optional.empty());
         while (stream.isPresent()) {
-            streamCount++;
-            inspect(stream.get());
+            if (!SystemBucket.owns(stream.get())) {
+                streamCount++;
+                inspect(stream.get());
+            }
             stream = disks.nextStream(stream);
         }
         return List.copyOf(found);

@@ -21,18 +21,16 @@ public enum PeerRole {
     /** Returns whether the role may store shards. */
     public boolean mayPut() {
         return switch (this) {
-            case NODE, GATEWAY, REPAIR -> true;
-            case PLACEMENT, OPERATOR, RELAY -> false;
-            case BROKER, CONSOLE, PROJECTION, NOTIFICATIONS, ANALYST -> false;
+            case NODE, GATEWAY, PLACEMENT, REPAIR, OPERATOR -> true;
+            case RELAY, BROKER, CONSOLE, PROJECTION, NOTIFICATIONS, ANALYST -> false;
         };
     }
 
     /** Returns whether the role may read and stat shards. */
     public boolean mayGet() {
         return switch (this) {
-            case NODE, GATEWAY, REPAIR, OPERATOR -> true;
-            case PLACEMENT, RELAY -> false;
-            case BROKER, CONSOLE, PROJECTION, NOTIFICATIONS, ANALYST -> false;
+            case NODE, GATEWAY, PLACEMENT, REPAIR, OPERATOR -> true;
+            case RELAY, BROKER, CONSOLE, PROJECTION, NOTIFICATIONS, ANALYST -> false;
         };
     }
 

@@ -1,6 +1,9 @@
 package io.cyxcloud.server.config.sections;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.ingest.crypto.DataKey;
+import io.cyxcloud.ingest.crypto.KeyProvider;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyRing;
@@ -10,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** Opens the configured master key file. */
 public final class KeySection {
@@ -43,5 +47,42 @@ public final class KeySection {
                             + " ingest.keyFile=FILE)");
         }
         return open(config);
+    }
+
+    /**
+     * Returns keys that call {@link #openExisting} when they are first used. Until that succeeds,
+     * every use throws an {@link IngestException} of kind {@code KEY}.
+     */
+    public static KeyRing openOnFirstUse(CyxConfig.Ingest config) {
+        return new KeyRing() {
+            private @Nullable KeyRing opened;
+
+            private synchronized KeyRing ring() {
+                if (opened == null) {
+                    try {
+                        opened = openExisting(config);
+                    } catch (IOException | OperatorException e) {
+                        throw new IngestException(
+                                IngestException.Kind.KEY, String.valueOf(e.getMessage()), e);
+                    }
+                }
+                return opened;
+            }
+
+            @Override
+            public KeyProvider named(String name, String context) {
+                return ring().named(name, context);
+            }
+
+            @Override
+            public WrappedKey wrap(DataKey key) {
+                return ring().wrap(key);
+            }
+
+            @Override
+            public DataKey unwrap(WrappedKey wrapped) {
+                return ring().unwrap(wrapped);
+            }
+        };
     }
 }

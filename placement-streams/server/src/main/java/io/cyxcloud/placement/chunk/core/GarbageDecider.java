@@ -8,6 +8,7 @@ import io.cyxcloud.events.state.ChunkShape;
 import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.chunk.core.ChunkState.Chunk;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,6 +54,10 @@ public record GarbageDecider(
     public StreamDecision decide(
             ChunkState state, StreamId stream, StreamRow row, int releasesMax) {
         if (StreamFold.awaitsLease(row)) {
+            if (SystemBucket.owns(stream)) {
+                // This log did not write it, so it may be the only backup of another log.
+                return new StreamDecision(row.withDue(0));
+            }
             return leasesAreFinal
                     ? new StreamDecision(StreamFold.leaseStarted(row, watermarkMs, limits))
                     : postpone(row);

@@ -1,4 +1,4 @@
-package io.cyxcloud.tools.salvage;
+package io.cyxcloud.server.clusterfiles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

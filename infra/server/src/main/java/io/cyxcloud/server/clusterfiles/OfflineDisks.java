@@ -1,4 +1,4 @@
-package io.cyxcloud.tools.salvage;
+package io.cyxcloud.server.clusterfiles;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ChunkLocation;
@@ -25,6 +25,8 @@ import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.shardstore.protocol.ShardLimits;
+import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
@@ -53,8 +55,10 @@ import java.util.function.Consumer;
  * Opens the disks of stopped nodes and exposes them to the data path as a {@link ShardTransport}.
  * Thread-safe.
  */
-final class OfflineDisks implements ShardTransport, AutoCloseable {
+public final class OfflineDisks implements ShardTransport, AutoCloseable {
     private static final int READS_MAX = 16;
+    private static final NodeLocation HERE = new NodeLocation("here", "here");
+    private static final NodeEndpoint NONE = new NodeEndpoint("none", 1);
     private static final Duration NEVER = Duration.ofDays(365);
 
     /** Disables compaction, scrubbing and disk probes. */
@@ -72,7 +76,8 @@ final class OfflineDisks implements ShardTransport, AutoCloseable {
      *
      * @throws OperatorException if no disk is found
      */
-    static OfflineDisks open(List<Path> directories, Consumer<String> progress) throws IOException {
+    public static OfflineDisks open(List<Path> directories, Consumer<String> progress)
+            throws IOException {
         OfflineDisks disks = new OfflineDisks();
         try {
             for (Path directory : directories) {
@@ -94,7 +99,8 @@ final class OfflineDisks implements ShardTransport, AutoCloseable {
      * Finds the disk directories under a directory, at any depth. Unreadable directories are
      * reported.
      */
-    static List<Path> findDisks(Path directory, Consumer<String> progress) throws IOException {
+    public static List<Path> findDisks(Path directory, Consumer<String> progress)
+            throws IOException {
         if (!Files.isDirectory(directory)) {
             throw new OperatorException(directory + " is not a directory");
         }
@@ -137,12 +143,12 @@ final class OfflineDisks implements ShardTransport, AutoCloseable {
         }
     }
 
-    int count() {
+    public int count() {
         return disks.size();
     }
 
     /** Returns the directories of all disks, including the skipped ones. */
-    List<Path> directories() {
+    public List<Path> directories() {
         return List.copyOf(directories);
     }
 
@@ -150,7 +156,7 @@ final class OfflineDisks implements ShardTransport, AutoCloseable {
      * Returns the stream after the given one across all disks, or the first stream if none is
      * given.
      */
-    Optional<StreamId> nextStream(Optional<StreamId> stream) {
+    public Optional<StreamId> nextStream(Optional<StreamId> stream) {
         Optional<ShardId> last =
                 stream.flatMap(id -> ShardRange.ofChunks(id, Integer.MAX_VALUE, 1).upTo());
         List<ShardId> found = new ArrayList<>();
@@ -166,7 +172,7 @@ final class OfflineDisks implements ShardTransport, AutoCloseable {
     }
 
     /** Returns the index of the stream's last chunk that has a shard. */
-    int lastChunk(StreamId stream) {
+    public int lastChunk(StreamId stream) {
         int[] last = {0};
         forEach(
                 ShardRange.ofChunks(stream, 0, Integer.MAX_VALUE),
@@ -175,8 +181,45 @@ final class OfflineDisks implements ShardTransport, AutoCloseable {
     }
 
     /** Returns a chunk directory that assumes all chunks use this storage class. */
-    ChunkDirectory directory(StorageClass storageClass) {
+    public ChunkDirectory directory(StorageClass storageClass) {
         return new Directory(storageClass);
+    }
+
+    /** Returns the disks as nodes whose shards can be listed. */
+    ShardInventory inventory() {
+        return new ShardInventory() {
+            @Override
+            public List<NodeInfo> nodes() {
+                return disks.keySet().stream().map(OfflineDisks::asNode).toList();
+            }
+
+            @Override
+            public CompletableFuture<ShardPage> list(NodeInfo node, ShardRange range) {
+                return CompletableFuture.supplyAsync(() -> page(disk(node), range), readers);
+            }
+
+            @Override
+            public ShardTransport transport() {
+                return OfflineDisks.this;
+            }
+        };
+    }
+
+    private static ShardPage page(ShardEngine disk, ShardRange range) {
+        int countMax = ShardLimits.PAGE_SHARDS_MAX;
+        List<ShardPage.Entry> found = new ArrayList<>();
+        disk.forEachAfter(
+                range.after(),
+                (shard, stat) ->
+                        range.contains(shard)
+                                && found.add(new ShardPage.Entry(shard, stat))
+                                && found.size() <= countMax);
+        return new ShardPage(
+                found.subList(0, Math.min(countMax, found.size())), found.size() > countMax);
+    }
+
+    private static NodeInfo asNode(NodeId id) {
+        return new NodeInfo(id, HERE, NONE, 0, NodeHealth.HEALTHY);
     }
 
     private interface Visitor {
@@ -201,7 +244,7 @@ final class OfflineDisks implements ShardTransport, AutoCloseable {
     public CompletableFuture<Void> put(NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
         payload.release();
         return CompletableFuture.failedFuture(
-                new ShardException(ShardFailure.REJECTED, "salvage opens disks read-only"));
+                new ShardException(ShardFailure.REJECTED, "the disks are opened read-only"));
     }
 
     @Override
@@ -238,8 +281,6 @@ final class OfflineDisks implements ShardTransport, AutoCloseable {
 
     /** Locates chunks from the disks' indexes. */
     private final class Directory implements ChunkDirectory {
-        private static final NodeLocation HERE = new NodeLocation("here", "here");
-        private static final NodeEndpoint NONE = new NodeEndpoint("none", 1);
 
         private final StorageClass storageClass;
 
@@ -274,13 +315,13 @@ final class OfflineDisks implements ShardTransport, AutoCloseable {
 
         @Override
         public Optional<NodeInfo> node(NodeId id) {
-            return Optional.of(new NodeInfo(id, HERE, NONE, 0, NodeHealth.HEALTHY));
+            return Optional.of(asNode(id));
         }
 
         @Override
         public ChunkTarget choose(ChunkId chunk, StorageClass requestedClass) {
             throw new IngestException(
-                    IngestException.Kind.TOO_FEW_NODES, "salvage opens disks read-only");
+                    IngestException.Kind.TOO_FEW_NODES, "the disks are opened read-only");
         }
     }
 }

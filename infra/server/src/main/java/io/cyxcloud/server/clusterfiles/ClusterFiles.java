@@ -1,0 +1,447 @@
+package io.cyxcloud.server.clusterfiles;
+
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
+import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.StreamOrigin;
+import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.query.ListQuery;
+import io.cyxcloud.events.query.ListedObject;
+import io.cyxcloud.events.query.ObjectPage;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.SystemBucket;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.ingest.DataPath;
+import io.cyxcloud.ingest.api.BodySource;
+import io.cyxcloud.ingest.api.StreamWriter;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.ingest.shards.DataPathLog;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.placement.client.ClusterView;
+import io.cyxcloud.server.backup.BackupStore;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.wiring.PlacedChunkDirectory;
+import io.cyxcloud.shardstore.client.ShardClient;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster's own {@link BackupStore}. A file is an encrypted, erasure-coded object of the {@link
+ * SystemBucket}, so repair, drain and scrubbing cover it. It is always one labelled chunk with an
+ * id from {@link FileStreamIds}, so that {@link NodeFiles} can find it without metadata.
+ *
+ * <p>Calls block and are linearizable, also between processes. After an {@link IOException}, a
+ * write or deletion may or may not have taken effect. Thread-safe.
+ */
+public final class ClusterFiles implements BackupStore, AutoCloseable {
+    private static final int NAME_BYTES_MAX = 1_024;
+    private static final String REQUESTER = "backup";
+
+    private final Metadata metadata;
+    private final ClusterView cluster;
+    private final DataPathLog log;
+    private final ShardClient client;
+    private final KeyRing keys;
+    private final ShardInventory inventory;
+    private final NodeFiles nodeFiles;
+    private final OrphanStreams orphans;
+    private final StreamWriter writer;
+
+    private interface Call<T> {
+        T run() throws IOException;
+    }
+
+    private ClusterFiles(
+            Metadata metadata,
+            ClusterView cluster,
+            DataPathLog log,
+            ShardClient client,
+            KeyRing keys) {
+        this.metadata = metadata;
+        this.cluster = cluster;
+        this.log = log;
+        this.client = client;
+        this.keys = keys;
+        this.inventory = ShardInventory.of(client, cluster::map);
+        this.nodeFiles = new NodeFiles(inventory, keys, () -> {});
+        this.orphans = new OrphanStreams(nodeFiles, client, log, InstantSource.system());
+        // No broker disk gate: a checkpoint is what frees a full broker.
+        var directory = new PlacedChunkDirectory(cluster, metadata);
+        this.writer =
+                new DataPath(
+                                FileRead.INGEST,
+                                directory,
+                                inventory.transport(),
+                                keys,
+                                log,
+                                REQUESTER)
+                        .writer();
+    }
+
+    /**
+     * Opens the store. It waits for no node, and reads the key file on first use.
+     *
+     * @param metadata not closed with the store
+     * @throws IOException if the TLS files are unusable
+     */
+    public static ClusterFiles open(CyxConfig config, ProcessContext context, Metadata metadata)
+            throws IOException {
+        return new ClusterFiles(
+                metadata,
+                context.cluster(),
+                DataPathLog.of(context.foregroundLog()),
+                context.shardClient(config),
+                context.keys(config));
+    }
+
+    /** Returns the same files as a recovery would see them. The view needs no closing. */
+    public NodeFiles nodeFiles() {
+        return nodeFiles;
+    }
+
+    @Override
+    public Optional<byte[]> find(String name) throws IOException {
+        return call("read " + name, () -> read(name).map(Content::bytes));
+    }
+
+    @Override
+    public boolean create(String name, byte[] content) throws IOException {
+        int nameBytes = name.getBytes(StandardCharsets.UTF_8).length;
+        if (nameBytes < 1 || nameBytes > NAME_BYTES_MAX || content.length > FILE_BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    "'%s' with %d bytes: expected a name of 1 to %d bytes and at most %d bytes"
+                            .formatted(name, content.length, NAME_BYTES_MAX, FILE_BYTES_MAX));
+        }
+        return call(
+                "write " + name,
+                () -> row(name).isEmpty() && write(name, content, new WriteCondition.IfAbsent()));
+    }
+
+    @Override
+    public List<String> list(String prefix) throws IOException {
+        return call(
+                "list " + prefix, () -> objects(prefix).stream().map(ListedObject::key).toList());
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        var _ = call("delete " + name, () -> erase(name, null));
+        orphans.onDeleted(name);
+    }
+
+    /**
+     * Stores a file again under the current master key and in the class that fits now, and deletes
+     * its old shards. The file stays readable throughout.
+     *
+     * @return false if the file does not exist, or was deleted or rewritten concurrently
+     */
+    public boolean rewrite(String name) throws IOException {
+        return call(
+                "rewrite " + name,
+                () -> {
+                    Content old = read(name).orElse(null);
+                    if (old == null) {
+                        return false;
+                    }
+                    ObjectRow row = old.row();
+                    if (!write(
+                            name, old.bytes(), new WriteCondition.IfEtag(row.version().etag()))) {
+                        return false;
+                    }
+                    // After a crash here, the old version expires with the history window.
+                    var _ = erase(name, new ExactVersion(row.sequence(), row.id()));
+                    return true;
+                });
+    }
+
+    /** Returns a file's wrapped data key, which names the master key version that it needs. */
+    public Optional<WrappedKey> key(String name) throws IOException {
+        return call("read " + name, () -> row(name).map(row -> manifest(row).key()));
+    }
+
+    /**
+     * Returns the nodes that hold a shard of any write of these names, or do not respond. Drained
+     * and removed nodes are not asked.
+     */
+    public Set<NodeId> nodesHolding(Collection<String> names) throws IOException {
+        Set<NodeId> nodes = new TreeSet<>();
+        Set<UUID> wanted = names.stream().map(FileStreamIds::first).collect(Collectors.toSet());
+        Map<Long, String> directories = new HashMap<>();
+        names.forEach(name -> directories.put(FileStreamIds.directory(name), name));
+        for (String name : directories.values()) {
+            RangeListing listing = nodeFiles.listing(FileStreamIds.ofPrefix(name));
+            if (listing.nodeCount() == 0) {
+                throw new IOException("no storage node is known yet");
+            }
+            nodes.addAll(listing.unreachable().keySet());
+            for (StreamShards stream : listing.streams()) {
+                if (wanted.contains(FileStreamIds.first(stream.stream()))) {
+                    stream.nodes().forEach(node -> nodes.add(node.id()));
+                }
+            }
+        }
+        return nodes;
+    }
+
+    /** Returns whether the shards of these deleted files are physically gone from all nodes. */
+    public boolean isPurged(Collection<String> names) throws IOException {
+        return nodesHolding(names).isEmpty();
+    }
+
+    /**
+     * Deletes streams that are on the nodes but belong to no file: unfinished writes, and files of
+     * a log that was lost. Garbage collection never deletes a system stream that this log did not
+     * place, because it may be the only backup of another log. Call this regularly, and only while
+     * the log is intact.
+     *
+     * @param obsolete accepts the names that the caller would delete if they existed; it must
+     *     reject names that are being written and those of other clusters
+     * @return the names whose streams were deleted; see {@link #isPurged}
+     */
+    public List<String> removeOrphans(Predicate<String> obsolete) throws IOException {
+        return call("remove orphans", () -> orphans.remove(obsolete, this::committedStreams));
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+
+    @Override
+    public String toString() {
+        return "the cluster's backup";
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // Never compared, and too large to copy.
+    private record Content(ObjectRow row, byte[] bytes) {}
+
+    private Optional<Content> read(String name) throws IOException {
+        Optional<ObjectRow> row = row(name);
+        while (row.isPresent()) {
+            StreamManifest manifest = manifest(row.get());
+            for (ChunkLocation location : metadata.chunks(manifest.stream(), 0, 1)) {
+                Optional<byte[]> bytes =
+                        new FileRead(
+                                        location,
+                                        cluster.map().nodes(),
+                                        inventory.transport(),
+                                        keys,
+                                        log)
+                                .content(manifest);
+                if (bytes.isPresent()) {
+                    return Optional.of(new Content(row.get(), bytes.get()));
+                }
+            }
+            // The metadata may not know where the shards are, for example after a recovery.
+            Optional<byte[]> listed = nodeFiles.content(manifest);
+            if (listed.isPresent()) {
+                return Optional.of(new Content(row.get(), listed.get()));
+            }
+            Optional<ObjectRow> again = row(name);
+            if (again.isPresent() && again.get().id().equals(row.get().id())) {
+                throw FileRead.damaged(name);
+            }
+            row = again;
+        }
+        return Optional.empty();
+    }
+
+    /** Stores and commits a stream. Returns false if the condition does not hold. */
+    private boolean write(String name, byte[] content, WriteCondition condition)
+            throws IOException {
+        // Listed before the commit: once that succeeds, none of these writes can succeed as well.
+        List<StreamShards> earlier = earlierWrites(name);
+        StorageClass storageClass = writableClass();
+        long random = UUID.randomUUID().getLeastSignificantBits();
+        StreamId stream = FileStreamIds.of(name, storageClass, random);
+        ObjectReply reply =
+                commit(name, storageClass, store(name, storageClass, stream, content), condition);
+        if (reply instanceof ObjectRejected rejected) {
+            // A command that was appended twice may have succeeded the first time.
+            if (row(name).filter(row -> manifest(row).stream().equals(stream)).isPresent()) {
+                return true;
+            }
+            var _ = abandon(stream);
+            if (rejected.reason() != Rejection.PRECONDITION_FAILED
+                    && rejected.reason() != Rejection.NO_SUCH_KEY) {
+                throw new IOException("cannot write " + name + ": " + rejected.detail());
+            }
+            return false;
+        }
+        for (StreamShards other : earlier) {
+            // A stream that this log did not place belongs to another log.
+            if (!metadata.chunks(other.stream(), 0, 1).isEmpty()) {
+                var _ = abandon(other.stream());
+            }
+        }
+        return true;
+    }
+
+    private List<StreamShards> earlierWrites(String name) throws IOException {
+        List<NodeInfo> responsive =
+                inventory.nodes().stream().filter(node -> node.health().isResponsive()).toList();
+        return RangeListing.of(inventory, responsive, FileStreamIds.ofName(name)).streams();
+    }
+
+    private StorageClass writableClass() throws IOException {
+        IngestException failure = null;
+        for (StorageClass storageClass : FileStreamIds.CLASSES) {
+            try {
+                writer.requireWritable(storageClass);
+                return storageClass;
+            } catch (IngestException e) {
+                failure = e;
+            }
+        }
+        throw new IOException(
+                "cannot write the log's backup, because no storage class fits the cluster. Start or"
+                        + " add storage nodes. "
+                        + Objects.requireNonNull(failure).getMessage(),
+                failure);
+    }
+
+    private StreamManifest store(
+            String name, StorageClass storageClass, StreamId stream, byte[] content)
+            throws IOException {
+        ByteBuffer format = ByteBuffer.wrap(new byte[] {FileRead.FORMAT});
+        ByteBuffer rest = ByteBuffer.wrap(content);
+        BodySource body =
+                into -> {
+                    ByteBuffer from = format.hasRemaining() ? format : rest;
+                    int count = Math.min(from.remaining(), into.remaining());
+                    into.put(from.slice(from.position(), count));
+                    from.position(from.position() + count);
+                    return count == 0 ? -1 : count;
+                };
+        var origin =
+                new StreamOrigin(
+                        SystemBucket.NAME, name, null, 0, Map.of(), Map.of(), Map.of(), null);
+        try {
+            StreamManifest manifest =
+                    writer.withOrigin(origin)
+                            .write(stream, storageClass, body, content.length + 1L);
+            assert manifest.chunkCount() == 1;
+            return manifest;
+        } catch (IngestException e) {
+            if (e.kind() != IngestException.Kind.KEY) { // That fails before the first shard.
+                var _ = abandon(stream);
+            }
+            throw e;
+        }
+    }
+
+    private ObjectReply commit(
+            String name,
+            StorageClass storageClass,
+            StreamManifest stream,
+            WriteCondition condition) {
+        // The stream id serves as the ETag: it is unique, and a listing returns it.
+        var version =
+                new ObjectVersion(
+                        new VersionId(UUID.randomUUID()),
+                        stream.lengthBytes(),
+                        stream.stream().toString(),
+                        System.currentTimeMillis(),
+                        storageClass.name(),
+                        Map.of(),
+                        Map.of(),
+                        Map.of(),
+                        new ObjectBody.Streamed(List.of(stream)));
+        return metadata.execute(
+                new CommitObject(commandId(), SystemBucket.ID, name, version, condition));
+    }
+
+    /** Has the stream's shards deleted, unless it was committed. If this fails, its lease ends. */
+    private CompletableFuture<?> abandon(StreamId stream) {
+        return log.append(new StreamAbandoned(stream, System.currentTimeMillis()));
+    }
+
+    /** Erases one version, or all of them. Returns false if there was none. */
+    private boolean erase(String name, @Nullable ExactVersion version) throws IOException {
+        ObjectReply reply =
+                metadata.execute(
+                        new EraseObject(
+                                commandId(), SystemBucket.ID, name, version, REQUESTER, false));
+        if (reply instanceof ObjectRejected rejected
+                && rejected.reason() != Rejection.NO_SUCH_KEY
+                && rejected.reason() != Rejection.NO_SUCH_VERSION) {
+            throw new IOException("cannot delete " + name + ": " + rejected.detail());
+        }
+        return !(reply instanceof ObjectRejected);
+    }
+
+    private List<ListedObject> objects(String prefix) {
+        List<ListedObject> objects = new ArrayList<>();
+        ListQuery query = new ListQuery(SystemBucket.ID, prefix, "", "", ListQuery.KEYS_MAX);
+        while (true) {
+            ObjectPage page = metadata.list(query);
+            objects.addAll(page.entries());
+            if (!page.truncated()) {
+                return objects;
+            }
+            query = query.page(page.nextStartAfter(), ListQuery.KEYS_MAX);
+        }
+    }
+
+    private Set<StreamId> committedStreams() {
+        return objects("").stream()
+                .map(object -> StreamId.parse(object.etag()))
+                .collect(Collectors.toSet());
+    }
+
+    private Optional<ObjectRow> row(String name) {
+        return metadata.object(SystemBucket.ID, name);
+    }
+
+    private static StreamManifest manifest(ObjectRow row) {
+        return ((ObjectBody.Streamed) row.version().body()).streams().getFirst();
+    }
+
+    private static CommandId commandId() {
+        return new CommandId(UUID.randomUUID());
+    }
+
+    /** Reports the operating errors of the metadata, the log and the data path as IOException. */
+    private static <T> T call(String action, Call<T> call) throws IOException {
+        try {
+            return call.run();
+        } catch (MetadataUnavailableException | LogUnavailableException | IngestException e) {
+            throw new IOException(
+                    "cannot %s in the cluster's backup: %s".formatted(action, e.getMessage()), e);
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.cyxcloud.server.clusterfiles;
+
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.shardstore.protocol.ShardPage;
+import io.cyxcloud.shardstore.protocol.ShardRange;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * The system streams that the nodes hold in a range of ids.
+ *
+ * @param nodeCount the number of nodes that were asked
+ * @param unreachable the nodes whose listing failed, each with the reason
+ */
+record RangeListing(List<StreamShards> streams, int nodeCount, Map<NodeId, String> unreachable) {
+    /** About 250 MB of heap, or 350,000 files. */
+    private static final int SHARDS_MAX = 5_000_000;
+
+    /** Fewer nodes cannot hold all the shards of an acknowledged file. */
+    private static final int WRITE_QUORUM_MIN =
+            FileStreamIds.CLASSES.stream()
+                    .mapToInt(storageClass -> storageClass.scheme().writeQuorum())
+                    .min()
+                    .orElseThrow();
+
+    private record Page(NodeInfo node, CompletableFuture<ShardPage> response) {}
+
+    /** Lists a range on all the given nodes concurrently. */
+    static RangeListing of(ShardInventory inventory, List<NodeInfo> nodes, ShardRange range)
+            throws IOException {
+        Map<StreamId, StreamShards> streams = new HashMap<>();
+        Map<NodeId, String> unreachable = new TreeMap<>();
+        ArrayDeque<Page> pages = new ArrayDeque<>();
+        nodes.forEach(node -> pages.add(new Page(node, inventory.list(node, range))));
+        long shardCount = 0;
+        while (!pages.isEmpty()) {
+            Page next = pages.remove();
+            NodeInfo node = next.node();
+            ShardPage page;
+            try {
+                page = next.response().get();
+            } catch (ExecutionException e) {
+                unreachable.put(
+                        node.id(),
+                        String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+                continue;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted while listing shards");
+            }
+            shardCount += page.shards().size();
+            if (shardCount > SHARDS_MAX) {
+                throw new IOException(
+                        "the backup has more than %,d shards: reduce log.archiveRetention"
+                                .formatted(SHARDS_MAX));
+            }
+            page.shards().forEach(entry -> add(streams, node, entry));
+            if (page.more()) {
+                ShardRange rest = range.resumeAfter(page.shards().getLast().id());
+                pages.add(new Page(node, inventory.list(node, rest)));
+            }
+        }
+        return new RangeListing(List.copyOf(streams.values()), nodes.size(), unreachable);
+    }
+
+    private static void add(
+            Map<StreamId, StreamShards> streams, NodeInfo node, ShardPage.Entry entry) {
+        ShardId shard = entry.id();
+        StreamId stream = shard.chunk().stream();
+        StorageClass storageClass = FileStreamIds.storageClass(stream).orElse(null);
+        if (storageClass != null
+                && shard.chunk().index() == 0
+                && shard.index() < storageClass.scheme().totalShards()) {
+            streams.computeIfAbsent(
+                            stream, _ -> new StreamShards(stream, storageClass, new ArrayList<>()))
+                    .shards()
+                    .add(new StreamShards.Copy(shard.index(), node, entry.stat().sizeBytes()));
+        }
+    }
+
+    /**
+     * Checks that every file has a shard on a node that responded. That is certain with up to four
+     * unreachable nodes. With more, it is assumed while a majority responds, because placement
+     * spreads each chunk over datacenters and racks.
+     */
+    void requireCoverage() throws IOException {
+        if (nodeCount == 0) {
+            throw new IOException("cannot read the log's backup: no storage node is known yet");
+        }
+        int count = unreachable.size();
+        if (count == nodeCount || (count >= WRITE_QUORUM_MIN && 2 * count >= nodeCount)) {
+            throw outage();
+        }
+    }
+
+    /** Returns the error for a result that depends on the unreachable nodes. */
+    IOException outage() {
+        Map.Entry<NodeId, String> first = unreachable.entrySet().iterator().next();
+        return new IOException(
+                "cannot read the log's backup: %d of %d storage nodes do not respond (%s: %s)"
+                        .formatted(
+                                unreachable.size(), nodeCount, first.getKey(), first.getValue()));
+    }
+}
