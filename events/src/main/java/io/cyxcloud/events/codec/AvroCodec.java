@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -184,6 +185,16 @@ public final class AvroCodec<T> {
             throw new IllegalStateException(type + " has more than one schema");
         }
         return schema;
+    }
+
+    /** Returns the current schema of each record class. */
+    Collection<Schema> schemas() {
+        return currentByName.values();
+    }
+
+    /** Returns the schema in which a value is encoded. */
+    Schema schemaOf(T value) {
+        return writerSchema(value).schema;
     }
 
     SpecificRecordBase toAvro(T value) {

@@ -9,14 +9,18 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connection settings for the Kafka brokers.
  *
  * @param bootstrapServers comma-separated host:port pairs
  * @param properties additional Kafka client properties, such as security settings
+ * @param archive where readers of history find records that were truncated from Kafka; null if they
+ *     read only Kafka
  */
-public record KafkaAccess(String bootstrapServers, Map<String, String> properties) {
+public record KafkaAccess(
+        String bootstrapServers, Map<String, String> properties, @Nullable LogArchive archive) {
     /** The group session timeout: how long a killed member keeps its partitions. */
     static final int SESSION_MS = 10_000;
 
@@ -39,6 +43,17 @@ public record KafkaAccess(String bootstrapServers, Map<String, String> propertie
         properties = Map.copyOf(properties);
     }
 
+    public KafkaAccess(String bootstrapServers, Map<String, String> properties) {
+        this(bootstrapServers, properties, null);
+    }
+
+    /**
+     * Returns the same settings with an archive, which the caller keeps open while they are used.
+     */
+    public KafkaAccess withArchive(LogArchive history) {
+        return new KafkaAccess(bootstrapServers, properties, history);
+    }
+
     public static KafkaAccess of(String bootstrapServers) {
         return new KafkaAccess(bootstrapServers, Map.of());
     }
@@ -50,7 +65,7 @@ public record KafkaAccess(String bootstrapServers, Map<String, String> propertie
     public KafkaAccess withShortTimeout() {
         Map<String, String> all = new HashMap<>(properties);
         all.putIfAbsent("request.timeout.ms", String.valueOf(SHORT_REQUEST_TIMEOUT.toMillis()));
-        return new KafkaAccess(bootstrapServers, all);
+        return new KafkaAccess(bootstrapServers, all, archive);
     }
 
     /** Returns the client properties, with {@code overrides} taking precedence. */

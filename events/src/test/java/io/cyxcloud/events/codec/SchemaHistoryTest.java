@@ -6,8 +6,8 @@ import io.cyxcloud.events.codec.SchemaBundle.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,13 +29,11 @@ class SchemaHistoryTest {
     @BeforeAll
     static void appendChangedSchemasIfAccepted() throws IOException {
         if (Boolean.getBoolean("schemas.accept")) {
-            SchemaBundle known = history();
-            List<String> added =
-                    current().values().stream()
-                            .filter(schema -> !known.isBundled(SchemaBundle.idOf(schema)))
-                            .map(Schema::toString)
-                            .toList();
-            Files.write(HISTORY, added, StandardOpenOption.APPEND);
+            // An id ignores documentation and annotations, so such a change replaces its line.
+            Map<Integer, String> lines = new LinkedHashMap<>();
+            Stream.concat(history().schemas().stream(), current().values().stream())
+                    .forEach(schema -> lines.put(SchemaBundle.idOf(schema), schema.toString()));
+            Files.write(HISTORY, lines.values());
         }
     }
 

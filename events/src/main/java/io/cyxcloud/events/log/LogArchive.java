@@ -1,0 +1,51 @@
+package io.cyxcloud.events.log;
+
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.ContainerFile;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.value.Bytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The redacted records that were truncated from Kafka, with their original offsets. Blocking and
+ * thread-safe.
+ */
+public interface LogArchive {
+    /** The codec of the entries of {@link Segment#file}. */
+    AvroCodec<LoggedRecord> RECORDS = AvroCodec.forEvents(LoggedRecord.class);
+
+    /**
+     * Selects the first segment of a partition that reaches into a range of offsets.
+     *
+     * @param to exclusive
+     * @param sinceMs skips segments whose records are all older, Unix ms; 0 for any segment
+     */
+    record Query(Topic<?> topic, int partition, long from, long to, long sinceMs) {}
+
+    /**
+     * All committed records of a partition in a range of offsets. There may be none.
+     *
+     * @param to exclusive
+     * @param file a {@link ContainerFile} of a few MiB at most, which may extend beyond the range
+     */
+    record Segment(long from, long to, Bytes file) {
+        /** Decodes the records in the range, in offset order. */
+        public List<LoggedRecord> records() {
+            List<LoggedRecord> records = new ArrayList<>();
+            ContainerFile.read(file.toArray(), RECORDS, records::add);
+            records.removeIf(record -> record.offset() < from || record.offset() >= to);
+            return records;
+        }
+    }
+
+    /**
+     * Returns the selected segment; empty if there is none. If it begins after the query's first
+     * offset, the records in between have expired or were never archived.
+     *
+     * @throws IOException if the archive is unavailable or the segment is damaged
+     */
+    Optional<Segment> find(Query query) throws IOException;
+}

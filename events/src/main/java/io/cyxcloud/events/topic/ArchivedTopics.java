@@ -1,0 +1,54 @@
+package io.cyxcloud.events.topic;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The topics whose records are archived before they are truncated from Kafka.
+ *
+ * <p>{@link Topics#IDENTITY_EVENTS} is not among them. It holds the only copy of the access keys'
+ * encrypted secrets, which the archive must not contain, so it stays in Kafka.
+ */
+public final class ArchivedTopics {
+    public static final List<Topic<?>> ALL =
+            List.of(
+                    Topics.BUCKET_COMMANDS,
+                    Topics.BUCKET_EVENTS,
+                    Topics.OBJECT_COMMANDS,
+                    Topics.OBJECT_EVENTS,
+                    Topics.PLACEMENTS,
+                    Topics.SHARD_EVENTS,
+                    Topics.CHUNK_EVENTS,
+                    Topics.STREAM_EVENTS,
+                    Topics.NODE_EVENTS,
+                    Topics.CLUSTER_MAP,
+                    Topics.REPAIR_COMMANDS,
+                    Topics.REPAIR_EVENTS,
+                    Topics.IDENTITY_COMMANDS,
+                    Topics.NOTIFICATIONS,
+                    Topics.ACCESS_LOG,
+                    Topics.USAGE_EVENTS,
+                    Topics.SETTLEMENT_EVENTS);
+
+    /** Small topics that billing, the packer and inventories fold from their first record. */
+    private static final Set<Topic<?>> NEVER_EXPIRING =
+            Set.of(
+                    Topics.BUCKET_EVENTS,
+                    Topics.NODE_EVENTS,
+                    Topics.USAGE_EVENTS,
+                    Topics.SETTLEMENT_EVENTS);
+
+    private ArchivedTopics() {}
+
+    /** Returns the archived topic with this name, with or without the {@link TopicPrefix}. */
+    public static Optional<Topic<?>> find(String name) {
+        String baseName = TopicPrefix.strip(name);
+        return ALL.stream().filter(topic -> topic.baseName().equals(baseName)).findFirst();
+    }
+
+    /** Returns whether the topic's archived records are subject to the archive's retention. */
+    public static boolean expires(Topic<?> topic) {
+        return !NEVER_EXPIRING.contains(topic);
+    }
+}

@@ -1,0 +1,128 @@
+package io.cyxcloud.server.archive;
+
+import io.cyxcloud.events.log.LogArchive;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.server.archive.core.SegmentIndex;
+import io.cyxcloud.server.archive.core.SegmentIndex.Slice;
+import io.cyxcloud.server.archive.core.SegmentName;
+import io.cyxcloud.server.backup.BackupStore;
+import io.cyxcloud.shardstore.hash.Blake3;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The archive in a {@link BackupStore}, as files named {@code archive/TOPIC/PARTITION/} and a
+ * {@link SegmentName}. Every file is verified when it is read. Blocking and thread-safe.
+ */
+public final class FileArchive implements LogArchive {
+    /** The directory of the archive in its store. */
+    public static final String DIRECTORY = "archive/";
+
+    /** Spares a sequential reader one listing per file. Far shorter than a reconciliation. */
+    private static final Duration LISTING_AGE_MAX = Duration.ofSeconds(2);
+
+    private record Listing(SegmentIndex index, long expiresNs) {}
+
+    private final BackupStore root;
+    private final Map<String, Listing> listings = new ConcurrentHashMap<>();
+
+    public FileArchive(BackupStore root) {
+        this.root = root;
+    }
+
+    @Override
+    public Optional<Segment> find(Query query) throws IOException {
+        String directory = directory(query.topic().baseName(), query.partition());
+        long nowNs = System.nanoTime();
+        listings.values().removeIf(listing -> nowNs - listing.expiresNs() > 0);
+        Listing cached = listings.get(directory);
+        // Only a current listing can show that a record is absent.
+        Optional<Slice> slice =
+                cached == null
+                        ? Optional.empty()
+                        : select(cached.index(), query).filter(s -> s.from() <= query.from());
+        Optional<Segment> segment =
+                slice.isEmpty() ? Optional.empty() : read(directory, slice.get());
+        if (segment.isPresent()) {
+            return segment;
+        }
+        SegmentIndex index = list(directory);
+        listings.put(directory, new Listing(index, System.nanoTime() + LISTING_AGE_MAX.toNanos()));
+        slice = select(index, query);
+        if (slice.isEmpty()) {
+            return Optional.empty();
+        }
+        segment = read(directory, slice.get());
+        if (segment.isEmpty()) {
+            throw new IOException(directory + slice.get().file() + " has just expired; try again");
+        }
+        return segment;
+    }
+
+    /**
+     * Returns the offset up to which a partition is archived, or 0.
+     *
+     * @param topic the name without the prefix
+     */
+    public long end(String topic, int partition) throws IOException {
+        SegmentIndex index = list(directory(topic, partition));
+        return index.end(index.generation()).orElse(0);
+    }
+
+    static String directory(String topic, int partition) {
+        return DIRECTORY + topic + "/" + partition + "/";
+    }
+
+    SegmentIndex list(String directory) throws IOException {
+        return new SegmentIndex(
+                root.under(directory).list("").stream()
+                        .flatMap(name -> SegmentName.parse(name).stream())
+                        .toList());
+    }
+
+    /** Stores a file and reads it back. A damaged file is deleted, so that it is written again. */
+    void add(String directory, long generation, long from, long to, long latestMs, byte[] content)
+            throws IOException {
+        SegmentName name = new SegmentName(generation, from, to, latestMs, digest(content));
+        var _ = root.create(directory + name, content); // An existing file has the same content.
+        try {
+            if (read(directory, new Slice(name, from, to)).isEmpty()) {
+                throw new IOException(directory + name + " is missing after it was written");
+            }
+        } catch (DamagedFileException e) {
+            delete(directory, name);
+            throw e;
+        }
+    }
+
+    void delete(String directory, SegmentName name) throws IOException {
+        root.delete(directory + name);
+    }
+
+    private static Optional<Slice> select(SegmentIndex index, Query query) {
+        return index.find(query.from(), query.to(), query.sinceMs());
+    }
+
+    private Optional<Segment> read(String directory, Slice slice) throws IOException {
+        Optional<byte[]> content = root.find(directory + slice.file());
+        if (content.isPresent() && !digest(content.get()).equals(slice.file().digest())) {
+            throw new DamagedFileException(directory + slice.file());
+        }
+        return content.map(file -> new Segment(slice.from(), slice.to(), Bytes.copyOf(file)));
+    }
+
+    private static String digest(byte[] content) {
+        return Blake3.hash(content).toHex().substring(0, 16);
+    }
+
+    private static final class DamagedFileException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        DamagedFileException(String name) {
+            super(name + " is damaged: its digest does not match its name");
+        }
+    }
+}
