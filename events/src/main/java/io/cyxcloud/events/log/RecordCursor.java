@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -17,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds records by offset or by time, in one partition at a time. Offsets of transaction markers
  * have no record. Blocking and not thread-safe. Methods throw {@link KafkaException} if the leader
- * does not respond within the timeout, or an offset precedes the beginning of the log.
+ * does not respond within the timeout.
+ *
+ * <p>Truncated offsets have no record either. A caller that needs every record must compare with
+ * {@link #beginning} after reading, because the log can be truncated at any time.
  */
 public final class RecordCursor implements AutoCloseable {
     /** A timestamp more than this far ahead of the caller's clock comes from a wrong clock. */
@@ -42,6 +46,9 @@ public final class RecordCursor implements AutoCloseable {
     private TopicPartition partition = new TopicPartition("", 0);
     private long end;
     private long requested;
+
+    /** A lower bound of the partition's first offset. */
+    private long truncatedBefore;
 
     /** Creates a cursor that moves the given reader and closes it. */
     public RecordCursor(LogReader reader, Duration timeout) {
@@ -87,12 +94,19 @@ public final class RecordCursor implements AutoCloseable {
         reader.assign(List.of(next));
         end = reader.endOffsets(List.of(next)).getOrDefault(next, 0L);
         requested = Long.MAX_VALUE;
+        truncatedBefore = 0;
         return end;
     }
 
-    /** Returns the partition's first offset. */
-    long beginning() {
-        return reader.beginningOffsets(List.of(partition)).getOrDefault(partition, 0L);
+    /** Returns the partition's current first offset. */
+    public long beginning() {
+        truncatedBefore = reader.beginningOffsets(List.of(partition)).getOrDefault(partition, 0L);
+        return truncatedBefore;
+    }
+
+    /** Returns whether an offset precedes the partition's first offset. */
+    public boolean isTruncated(long offset) {
+        return offset < truncatedBefore || offset < beginning();
     }
 
     /** Returns the record at exactly this offset; null if there is none. */
@@ -103,6 +117,20 @@ public final class RecordCursor implements AutoCloseable {
 
     /** Returns the first record at or after an offset; null at the end. Fastest when ascending. */
     public @Nullable ConsumerRecord<byte[], byte[]> from(long offset) {
+        while (true) {
+            long start = truncatedBefore;
+            try {
+                return fetch(Math.max(offset, start));
+            } catch (OffsetOutOfRangeException e) {
+                requested = Long.MAX_VALUE;
+                if (beginning() <= Math.max(offset, start)) {
+                    throw e; // The partition has lost its end.
+                }
+            }
+        }
+    }
+
+    private @Nullable ConsumerRecord<byte[], byte[]> fetch(long offset) {
         if (offset >= end) {
             return null;
         }

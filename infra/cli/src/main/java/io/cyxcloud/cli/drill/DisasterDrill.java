@@ -9,15 +9,16 @@ import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.placement.replay.Replay;
 import io.cyxcloud.placement.replay.ReplayEnd;
+import io.cyxcloud.placement.replay.ReplayStart;
+import io.cyxcloud.server.backup.BackupStore;
+import io.cyxcloud.server.backup.DirectoryBackupStore;
+import io.cyxcloud.server.backup.LogExport;
+import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.PlacementSection;
 import io.cyxcloud.server.format.DataFormat;
-import io.cyxcloud.server.backup.BackupStore;
-import io.cyxcloud.server.backup.DirectoryBackupStore;
-import io.cyxcloud.server.backup.LogExport;
-import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.tools.salvage.DirectoryTarget;
@@ -210,6 +211,7 @@ public final class DisasterDrill {
         CyxConfig config = config(cluster);
         return new Replay(
                         BrokerLink.access(config.kafka()),
+                        ReplayStart.BEGINNING,
                         scratch.resolve("replayed-" + name),
                         PlacementSection.garbage(config),
                         _ -> {})

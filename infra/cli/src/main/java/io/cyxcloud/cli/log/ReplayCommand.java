@@ -5,6 +5,7 @@ import io.cyxcloud.cli.options.TimestampArgument;
 import io.cyxcloud.events.query.PartitionDigest;
 import io.cyxcloud.placement.replay.Replay;
 import io.cyxcloud.placement.replay.ReplayEnd;
+import io.cyxcloud.placement.replay.ReplayStart;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.PlacementSection;
@@ -73,6 +74,7 @@ public final class ReplayCommand implements Callable<Integer> {
         Replay replay =
                 new Replay(
                         BrokerLink.access(config.kafka()),
+                        ReplayStart.BEGINNING,
                         into,
                         PlacementSection.garbage(config),
                         progress -> report(err, progress));

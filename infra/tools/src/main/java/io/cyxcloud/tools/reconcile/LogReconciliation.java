@@ -14,6 +14,7 @@ import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.integrity.CheckpointCut;
 import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.integrity.LostPlacements;
 import io.cyxcloud.placement.runtime.AggregateKind;
@@ -138,7 +139,8 @@ public final class LogReconciliation implements AutoCloseable {
                 PartitionLeaders.awaitEndOffsets(admin, List.of(changelog)).keySet();
         for (TopicPartition partition : partitions) {
             progress.accept("comparing " + partition + " with the placements");
-            List<ChunkPlaced> lost = LostPlacements.find(kafka, partition, partitions.size());
+            List<ChunkPlaced> lost =
+                    LostPlacements.find(kafka, partition, partitions.size(), new CheckpointCut());
             if (!lost.isEmpty()) {
                 append(
                         Topics.PLACEMENTS,

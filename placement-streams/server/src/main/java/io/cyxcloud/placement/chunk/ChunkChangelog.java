@@ -33,6 +33,11 @@ public final class ChunkChangelog {
         return Optional.of(new ChunkId(stream, bytes.getInt()));
     }
 
+    /** Returns whether a chunk's row has folded a placement. */
+    public static boolean isPlaced(byte[] value) {
+        return ChunkView.CHUNK.decode(value).shape() != null;
+    }
+
     /**
      * Reconstructs a placement from a chunk's row. The row does not have the writer's lease, so the
      * placement gets the longest one allowed.

@@ -7,7 +7,6 @@ import io.cyxcloud.placement.chunk.core.ReferenceChecksum;
 import io.cyxcloud.placement.runtime.LogEvidence;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -16,8 +15,6 @@ import java.util.Map;
  * task's thread.
  */
 final class ReceivedReferences {
-    private static final int ROW_BYTES = 5 * Long.BYTES;
-
     private final Rows rows;
     private final LogEvidence evidence;
     private final Map<Integer, ReferenceChecksum> cached = new HashMap<>();
@@ -30,15 +27,7 @@ final class ReceivedReferences {
     void add(StreamEvent.ForStream event) {
         ReferenceChecksum after = from(event.partition()).add(event);
         cached.put(event.partition(), after);
-        rows.putBytes(
-                StoreKeys.referenceChecksum(event.partition()),
-                ByteBuffer.allocate(ROW_BYTES)
-                        .putLong(after.offset())
-                        .putLong(after.atMs())
-                        .putLong(after.firstHash())
-                        .putLong(after.sumBefore())
-                        .putLong(after.sum())
-                        .array());
+        rows.putBytes(StoreKeys.referenceChecksum(event.partition()), after.toRow());
     }
 
     /** Returns whether the watermark may advance time here. A mismatch is reported. */
@@ -64,11 +53,6 @@ final class ReceivedReferences {
 
     private ReferenceChecksum load(int objectPartition) {
         byte[] bytes = rows.findBytes(StoreKeys.referenceChecksum(objectPartition));
-        if (bytes == null) {
-            return ReferenceChecksum.EMPTY;
-        }
-        ByteBuffer row = ByteBuffer.wrap(bytes);
-        return new ReferenceChecksum(
-                row.getLong(), row.getLong(), row.getLong(), row.getLong(), row.getLong());
+        return bytes == null ? ReferenceChecksum.EMPTY : ReferenceChecksum.fromRow(bytes);
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares derived events with the commands that they were derived from. An event names its
  * command's offset and checksum. An event whose command is not in the log is an <em>orphan</em>: it
- * records a change that was lost.
+ * records a change that was lost. A truncated record is not lost, because a checkpoint covers it.
  *
  * <p>Blocking; for one thread. Methods throw {@link org.apache.kafka.common.KafkaException} if a
  * partition's leader does not respond.
@@ -86,10 +86,11 @@ public final class EventAudit implements AutoCloseable {
     Optional<String> checkEvents(TopicPartition partition, long emitted) {
         long end = open(partition);
         long from = Math.max(0, end - LOOK_BACK);
-        while (from > 0 && !reachesBackTo(next(from), emitted)) {
+        while (from > 0 && !reachesBackTo(next(from), emitted) && !events.isTruncated(from)) {
             from = Math.max(0, end - 2 * (end - from));
         }
         boolean present = emitted < 0;
+        boolean hasEarlier = false;
         for (var event = next(from); event != null; event = next(event.offset() + 1)) {
             if (isOrphan(event)) {
                 return Optional.of(
@@ -97,8 +98,13 @@ public final class EventAudit implements AutoCloseable {
                                 .formatted(partition, event.offset()));
             }
             present |= source(event) == emitted;
+            hasEarlier |= source(event) < emitted;
         }
-        return present || precedes(from, emitted)
+        // Truncation removes a prefix, so it leaves no events of earlier commands.
+        return present
+                        || precedes(from, emitted)
+                        || (!hasEarlier && events.beginning() > 0)
+                        || commands.isTruncated(emitted)
                 ? Optional.empty()
                 : Optional.of(
                         "%s lacks the events of the command at offset %d"
@@ -109,11 +115,9 @@ public final class EventAudit implements AutoCloseable {
     Optional<String> checkAnchor(TopicPartition source, RecordAnchor anchor) {
         var _ = commands.open(source);
         ConsumerRecord<byte[], byte[]> record = commands.at(anchor.offset());
-        return record != null
-                        && RecordAnchor.of(record.offset(), record.key(), record.value())
-                                .equals(anchor)
-                ? Optional.empty()
-                : Optional.of(LogEvidence.replaced(source, anchor));
+        boolean intact =
+                record == null ? commands.isTruncated(anchor.offset()) : anchor.matches(record);
+        return intact ? Optional.empty() : Optional.of(LogEvidence.replaced(source, anchor));
     }
 
     /** Returns a finding if the partition ends at or before an offset that was acknowledged. */
@@ -177,7 +181,8 @@ public final class EventAudit implements AutoCloseable {
     private boolean isOrphan(ConsumerRecord<byte[], byte[]> event) {
         ConsumerRecord<byte[], byte[]> command = commands.at(source(event));
         return command == null
-                || !EventIds.matchesSource(event.headers(), command.key(), command.value());
+                ? !commands.isTruncated(source(event))
+                : !EventIds.matchesSource(event.headers(), command.key(), command.value());
     }
 
     private static boolean reachesBackTo(

@@ -38,16 +38,26 @@ public final class FoldClients extends StreamsClients implements SourceSeek {
 
     @Override
     public boolean seek(TopicPartition source, long offset) {
-        Consumer<?, ?> consumer = POLLED.get();
-        if (consumer == null) {
-            throw new IllegalStateException(Thread.currentThread() + " is not a stream thread");
-        }
+        Consumer<?, ?> consumer = threadConsumer();
         if (offset < 0) {
             consumer.seekToBeginning(List.of(source));
         } else {
             consumer.seek(source, offset);
         }
         return true;
+    }
+
+    @Override
+    public long beginning(TopicPartition source) {
+        return threadConsumer().beginningOffsets(List.of(source)).getOrDefault(source, 0L);
+    }
+
+    private static Consumer<?, ?> threadConsumer() {
+        Consumer<?, ?> consumer = POLLED.get();
+        if (consumer == null) {
+            throw new IllegalStateException(Thread.currentThread() + " is not a stream thread");
+        }
+        return consumer;
     }
 
     @Override

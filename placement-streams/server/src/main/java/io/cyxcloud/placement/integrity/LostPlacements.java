@@ -32,15 +32,16 @@ public final class LostPlacements {
 
     /**
      * Reads one partition of the placements and of the chunk changelog. Blocking. Needs 16 bytes of
-     * memory for each placement in the partition.
+     * memory for each placement in the partition and in the checkpoint.
      *
      * @param changelog a partition of the chunk store's changelog, which no task is writing
+     * @param base the checkpoint from which the folds will continue; without rows if there is none
      * @throws org.apache.kafka.common.KafkaException if a leader does not respond
      */
     public static List<ChunkPlaced> find(
-            KafkaAccess kafka, TopicPartition changelog, int partitionCount) {
+            KafkaAccess kafka, TopicPartition changelog, int partitionCount, CheckpointCut base) {
         try (RecordCursor cursor = RecordCursor.uncommitted(kafka, TIMEOUT)) {
-            long[] logged = loggedChunks(cursor, changelog.partition(), partitionCount);
+            long[] logged = loggedChunks(cursor, changelog.partition(), partitionCount, base);
             Map<ChunkId, ChunkPlaced> lost = new LinkedHashMap<>();
             var _ = cursor.open(changelog);
             for (var row = cursor.from(0); row != null; row = cursor.from(row.offset() + 1)) {
@@ -55,11 +56,12 @@ public final class LostPlacements {
         }
     }
 
-    /** Returns the sorted hashes of the chunks that have a placement in the log. */
-    private static long[] loggedChunks(RecordCursor cursor, int partition, int partitionCount) {
+    /** Returns the sorted hashes of the chunks that have a placement in the log or the base. */
+    private static long[] loggedChunks(
+            RecordCursor cursor, int partition, int partitionCount, CheckpointCut base) {
         RecordDecoder<PlacementEvent> decoder =
                 RecordDecoder.strict(Topics.PLACEMENTS, () -> partitionCount);
-        LongStream.Builder hashes = LongStream.builder();
+        LongStream.Builder hashes = base.takePlaced(partition);
         var _ = cursor.open(new TopicPartition(Topics.PLACEMENTS.name(), partition));
         for (var record = cursor.from(0);
                 record != null;
@@ -73,7 +75,7 @@ public final class LostPlacements {
         return sorted;
     }
 
-    private static long hash(ChunkId chunk) {
+    static long hash(ChunkId chunk) {
         UUID stream = chunk.stream().value();
         return (stream.getMostSignificantBits() * SPREAD + stream.getLeastSignificantBits())
                         * SPREAD

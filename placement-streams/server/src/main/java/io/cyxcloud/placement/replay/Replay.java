@@ -2,27 +2,31 @@ package io.cyxcloud.placement.replay;
 
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogReader;
+import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.PartitionDigest;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.store.Rows;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Folds the log from its beginning into fresh stores, one per table and partition, using the same
- * processors as the live cluster. It only reads: it joins no group, opens no transaction and
- * publishes nothing. Blocking and not thread-safe.
+ * Folds the log, from its beginning or from a checkpoint, into fresh stores, one per table and
+ * partition. It uses the same processors as the live cluster. It only reads: it joins no group,
+ * opens no transaction and publishes nothing. Blocking and not thread-safe.
  *
  * <p>The cluster map is not replayed, because it depends on clocks and every epoch is already a
  * record in {@code cyx.cluster-map}.
@@ -42,11 +46,18 @@ public final class Replay {
         }
     }
 
+    /** Receives the final rows of each partition, which it may read during the call. */
+    public interface Visitor {
+        void visit(MetadataTable table, Rows rows);
+    }
+
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
     private static final int RECORDS_PER_POLL_MAX = 10_000;
     private static final int FETCH_BYTES_MAX = 16 << 20;
 
     private final KafkaAccess kafka;
+    private final ReplayStart start;
     private final Path directory;
     private final GarbageLimits garbage;
     private final Consumer<Progress> reports;
@@ -59,8 +70,13 @@ public final class Replay {
      * @param reports receives progress about once per second and at the end of each table
      */
     public Replay(
-            KafkaAccess kafka, Path directory, GarbageLimits garbage, Consumer<Progress> reports) {
+            KafkaAccess kafka,
+            ReplayStart start,
+            Path directory,
+            GarbageLimits garbage,
+            Consumer<Progress> reports) {
         this.kafka = kafka;
+        this.start = start;
         this.directory = directory;
         this.garbage = garbage;
         this.reports = reports;
@@ -70,10 +86,17 @@ public final class Replay {
      * Folds all tables.
      *
      * @return one digest per partition, ordered by table and partition
-     * @throws IOException if the directory is not empty or cannot be created
+     * @throws IOException if the directory is not empty or cannot be created, or if the log is
+     *     truncated and no checkpoint before {@code end} fits it
      * @throws org.apache.kafka.common.errors.TimeoutException if the log ends before {@code end}
      */
     public List<PartitionDigest> run(ReplayEnd end) throws IOException, InterruptedException {
+        return run(end, (_, _) -> {});
+    }
+
+    /** Like {@link #run(ReplayEnd)}, and passes each partition to the visitor. */
+    public List<PartitionDigest> run(ReplayEnd end, Visitor visitor)
+            throws IOException, InterruptedException {
         Files.createDirectories(directory);
         try (Stream<Path> entries = Files.list(directory)) {
             if (entries.findAny().isPresent()) {
@@ -83,17 +106,17 @@ public final class Replay {
         List<PartitionDigest> digests = new ArrayList<>();
         for (MetadataTable table : MetadataTable.values()) {
             try (LogReader reader = reader()) {
-                digests.addAll(fold(reader, table, end));
+                digests.addAll(fold(reader, table, end, visitor));
             }
         }
         return digests;
     }
 
-    private List<PartitionDigest> fold(LogReader reader, MetadataTable table, ReplayEnd end)
-            throws InterruptedException {
+    private List<PartitionDigest> fold(
+            LogReader reader, MetadataTable table, ReplayEnd end, Visitor visitor)
+            throws IOException, InterruptedException {
         List<String> topics = AggregateKind.of(table).inputs();
         Map<TopicPartition, Long> ends = ReplayRange.endOffsets(reader, topics, end);
-        reader.seek(reader.beginningOffsets(ends.keySet()));
         FoldLimits limits =
                 new FoldLimits(
                         MembershipLimits.DEFAULT,
@@ -101,14 +124,25 @@ public final class Replay {
                         reader.partitions(AggregateKind.OBJECTS.inputs().getFirst()).size(),
                         reader.partitions(AggregateKind.CHUNKS.inputs().getFirst()).size(),
                         _ -> {});
-        try (ReplayedTable folded =
-                new ReplayedTable(
-                        table,
-                        directory,
-                        limits,
-                        ReplayRange.partitionNumbers(ends, topics.getFirst()))) {
+        try (ReplayedTable folded = new ReplayedTable(table, limits);
+                RecordCursor log = RecordCursor.committed(kafka, LOOKUP_TIMEOUT)) {
+            Map<TopicPartition, Long> offsets = new HashMap<>();
+            for (int number : ReplayRange.partitionNumbers(ends, topics.getFirst())) {
+                ReplaySeed seed =
+                        ReplaySeed.create(
+                                AggregateKind.of(table), number, directory, start, log, ends);
+                folded.add(number, seed.store());
+                offsets.putAll(seed.offsets());
+            }
+            ends.keySet().retainAll(offsets.keySet());
+            offsets.keySet().retainAll(ends.keySet());
+            reader.seek(offsets);
             read(reader, table, ends, folded);
-            return folded.digests();
+            List<PartitionDigest> digests = folded.digests();
+            folded.visit(visitor);
+            return digests;
+        } catch (OffsetOutOfRangeException e) {
+            throw new IOException("the log was truncated during the replay; run it again", e);
         }
     }
 
@@ -161,7 +195,7 @@ public final class Replay {
                 kafka,
                 Map.of(
                         "auto.offset.reset",
-                        "earliest",
+                        "none",
                         "max.poll.records",
                         RECORDS_PER_POLL_MAX,
                         "fetch.max.bytes",

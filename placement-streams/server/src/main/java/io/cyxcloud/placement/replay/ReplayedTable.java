@@ -3,11 +3,10 @@ package io.cyxcloud.placement.replay;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.PartitionDigest;
 import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -16,14 +15,22 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 final class ReplayedTable implements AutoCloseable {
     private final Map<Integer, ReplayedPartition> partitions = new TreeMap<>();
     private final List<StandaloneRocksStore> stores = new ArrayList<>();
+    private final MetadataTable table;
+    private final FoldLimits limits;
 
-    ReplayedTable(MetadataTable table, Path directory, FoldLimits limits, List<Integer> numbers) {
-        for (int number : numbers) {
-            String name = table.name().toLowerCase(Locale.ROOT) + "-" + number;
-            StandaloneRocksStore store = new StandaloneRocksStore(directory.resolve(name));
-            stores.add(store);
-            partitions.put(number, new ReplayedPartition(table, number, store, limits));
-        }
+    ReplayedTable(MetadataTable table, FoldLimits limits) {
+        this.table = table;
+        this.limits = limits;
+    }
+
+    /** Adds a partition, and takes ownership of its store. */
+    void add(int number, StandaloneRocksStore store) {
+        stores.add(store);
+        partitions.put(number, new ReplayedPartition(table, number, store, limits));
+    }
+
+    void visit(Replay.Visitor visitor) {
+        stores.forEach(store -> visitor.visit(table, new Rows(store)));
     }
 
     void fold(ConsumerRecord<byte[], byte[]> record) {

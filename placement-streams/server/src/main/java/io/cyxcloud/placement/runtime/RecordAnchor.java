@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.runtime;
 
 import java.util.zip.CRC32C;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,5 +20,10 @@ public record RecordAnchor(long offset, int checksum) {
             crc.update(value);
         }
         return new RecordAnchor(offset, (int) crc.getValue());
+    }
+
+    /** Returns whether this is the anchor of the record. */
+    public boolean matches(ConsumerRecord<byte[], byte[]> record) {
+        return equals(of(record.offset(), record.key(), record.value()));
     }
 }

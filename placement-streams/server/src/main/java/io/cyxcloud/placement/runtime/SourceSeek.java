@@ -15,4 +15,9 @@ public interface SourceSeek {
      * @return whether the consumer was moved
      */
     boolean seek(TopicPartition source, long offset);
+
+    /** Returns the partition's first offset. Blocks for a request to its leader. */
+    default long beginning(TopicPartition source) {
+        return 0;
+    }
 }

@@ -45,14 +45,18 @@ final class EmptyOffsets implements AutoCloseable {
                 });
     }
 
-    /** Returns the offset of the next committed record, or the end of the committed records. */
+    /**
+     * Returns the offset of the next committed record, or the end of the committed records. A
+     * truncated offset may have had a record, so it is never skipped.
+     */
     private long nextRecord(TopicPartition partition, long from) {
         if (cursor == null) {
             cursor = RecordCursor.committed(kafka);
         }
         long end = cursor.open(partition);
         ConsumerRecord<byte[], byte[]> next = cursor.from(from);
-        return next == null ? end : next.offset();
+        long found = next == null ? end : next.offset();
+        return found > from && cursor.isTruncated(from) ? from : found;
     }
 
     @Override

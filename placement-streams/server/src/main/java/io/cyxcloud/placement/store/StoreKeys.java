@@ -30,7 +30,8 @@ public final class StoreKeys {
 
     private StoreKeys() {}
 
-    static Bytes position(int source) {
+    /** Returns the key of the anchor of the input with this index. */
+    public static Bytes position(int source) {
         return Bytes.wrap(new byte[] {0, (byte) source});
     }
 

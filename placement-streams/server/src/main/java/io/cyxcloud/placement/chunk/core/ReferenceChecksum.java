@@ -6,6 +6,7 @@ import io.cyxcloud.events.chunk.StreamEvent.PackReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.PackReleased;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
+import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
@@ -33,6 +34,24 @@ public record ReferenceChecksum(long offset, long atMs, long firstHash, long sum
         /** A repeated watermark, older than events that were already received. */
         OUTDATED,
         DIFFERS
+    }
+
+    /** Decodes the result of {@link #toRow}. */
+    public static ReferenceChecksum fromRow(byte[] bytes) {
+        ByteBuffer row = ByteBuffer.wrap(bytes);
+        return new ReferenceChecksum(
+                row.getLong(), row.getLong(), row.getLong(), row.getLong(), row.getLong());
+    }
+
+    /** Returns the value that the chunk store keeps. */
+    public byte[] toRow() {
+        return ByteBuffer.allocate(5 * Long.BYTES)
+                .putLong(offset)
+                .putLong(atMs)
+                .putLong(firstHash)
+                .putLong(sumBefore)
+                .putLong(sum)
+                .array();
     }
 
     /** Returns a 64-bit hash of the event's kind, stream, owner, command offset and time. */
