@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
-import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Packed;
+import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.PackLabel;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.value.ChunkId;
@@ -19,6 +19,8 @@ import io.cyxcloud.ingest.core.ChunkSizing;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.ClientKey;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.KeyFile;
+import io.cyxcloud.ingest.keys.KeySet;
 import io.cyxcloud.ingest.pack.PackEntry;
 import io.cyxcloud.ingest.pack.PackedBodies;
 import io.cyxcloud.testkit.Seeds;
@@ -126,6 +128,22 @@ class PackedBodiesTest {
 
         assertThat(read(bodies, body, 0, content.length)).isEqualTo(content);
         assertThat(path.packs().ciphertexts(location(body), List.of(body))).containsExactly(intact);
+    }
+
+    @Test
+    void aPackIsVerifiedAndCopiedAfterTheKeyOfItsIndexWasDestroyed() throws IOException {
+        Packed body = store(bodies, bytes(200_000));
+        byte[] intact = path.packs().ciphertexts(location(body), List.of(body)).getFirst();
+        Path file = directory.resolve("kek");
+        KeyFile.change(
+                file, null, keys -> keys.rotate(KeySet.MASTER, 0).destroy(body.key().kekId(), 0));
+        var later =
+                new DataPath(
+                        CONFIG, cluster, cluster, FileKeyProvider.open(file), cluster, "gateway");
+        cluster.flipSilently(shard(body, 4));
+
+        assertThat(later.packs().ciphertexts(location(body), List.of(body)))
+                .containsExactly(intact);
     }
 
     @Test

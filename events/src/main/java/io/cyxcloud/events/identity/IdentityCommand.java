@@ -2,6 +2,7 @@ package io.cyxcloud.events.identity;
 
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.Quota;
+import io.cyxcloud.events.value.WrappedKey;
 import org.jspecify.annotations.Nullable;
 
 /** Commands of {@code cyx.identity-commands}. Times are Unix ms from the sender's clock. */
@@ -79,6 +80,17 @@ public sealed interface IdentityCommand {
     record SetAccessKeyStatus(
             CommandId commandId, String accessKey, AccessKeyStatus status, long atMs)
             implements ForUser {
+        @Override
+        public String subject() {
+            return accessKey;
+        }
+    }
+
+    /**
+     * Replaces the wrapped data key of an access key's secret with the same data key under a newer
+     * master key. The sender vouches for it.
+     */
+    record RewrapSecret(CommandId commandId, String accessKey, WrappedKey key) implements ForUser {
         @Override
         public String subject() {
             return accessKey;

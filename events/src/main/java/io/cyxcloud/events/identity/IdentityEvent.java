@@ -2,6 +2,7 @@ package io.cyxcloud.events.identity;
 
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.Quota;
+import io.cyxcloud.events.value.WrappedKey;
 
 /**
  * Events of {@code cyx.identity-events}. Gateways fold these events, and no other state contains
@@ -35,6 +36,13 @@ public sealed interface IdentityEvent {
 
     record AccessKeyStatusChanged(
             CommandId commandId, String user, String accessKey, AccessKeyStatus status, long atMs)
+            implements ForUser {}
+
+    /**
+     * The data key of a secret is wrapped by a newer master key. Has no effect unless the secret's
+     * key has the same nonce prefix, because the access key may have been created again.
+     */
+    record SecretRewrapped(CommandId commandId, String user, String accessKey, WrappedKey key)
             implements ForUser {}
 
     record AccessKeyDeleted(CommandId commandId, String user, String accessKey, long atMs)

@@ -5,7 +5,10 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.WrappedKey;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The content of an object or a part, or a reference to it. */
@@ -22,6 +25,39 @@ public sealed interface ObjectBody {
             case Inline _ -> null;
             case Packed packed -> packed.pack();
             case Streamed(var streams) -> streams.isEmpty() ? null : streams.getFirst().stream();
+        };
+    }
+
+    /**
+     * Returns the wrapped data keys: one for each stream, or that of the inline or packed bytes.
+     */
+    default List<WrappedKey> dataKeys() {
+        return switch (this) {
+            case Inline inline -> List.of(inline.key);
+            case Packed packed -> List.of(packed.key);
+            case Streamed(var streams) -> streams.stream().map(StreamManifest::key).toList();
+        };
+    }
+
+    /** Returns this body with each data key replaced by the one with its nonce prefix, if any. */
+    default ObjectBody withRewrapped(List<WrappedKey> keys) {
+        Map<Bytes, WrappedKey> byPrefix = new HashMap<>();
+        keys.forEach(key -> byPrefix.put(key.noncePrefix(), key));
+        UnaryOperator<WrappedKey> replace = key -> byPrefix.getOrDefault(key.noncePrefix(), key);
+        return switch (this) {
+            case Inline i -> new Inline(replace.apply(i.key), i.ciphertext, i.lengthBytes);
+            case Packed p ->
+                    new Packed(
+                            p.pack,
+                            p.index,
+                            p.offsetBytes,
+                            p.lengthBytes,
+                            replace.apply(p.key),
+                            p.leaseEndMs,
+                            p.shape);
+            case Streamed(var streams) ->
+                    new Streamed(
+                            streams.stream().map(s -> s.withKey(replace.apply(s.key()))).toList());
         };
     }
 

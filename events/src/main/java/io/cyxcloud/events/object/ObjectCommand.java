@@ -10,8 +10,9 @@ import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
-import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.events.value.WrappedKey;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -201,6 +202,24 @@ public sealed interface ObjectCommand {
             @Nullable StreamId from,
             ObjectBody body)
             implements ForVersion {}
+
+    /**
+     * Replaces wrapped data keys of an existing version with the same data keys under a newer
+     * key-encryption key. Nothing that a client can see changes. The sender vouches for the keys.
+     *
+     * @param keys the new keys; each replaces the one with its nonce prefix
+     */
+    record RewrapKeys(
+            CommandId commandId,
+            BucketId bucket,
+            String key,
+            ExactVersion version,
+            List<WrappedKey> keys)
+            implements ForVersion {
+        public RewrapKeys {
+            keys = List.copyOf(keys);
+        }
+    }
 
     record StartUpload(
             CommandId commandId,

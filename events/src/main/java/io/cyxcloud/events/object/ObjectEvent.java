@@ -9,6 +9,7 @@ import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.WrappedKey;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -149,6 +150,20 @@ public sealed interface ObjectEvent {
             boolean removed,
             ObjectBody body)
             implements ObjectEvent {}
+
+    /**
+     * Data keys of a version are wrapped by a newer key-encryption key. Nothing that a client can
+     * see has changed.
+     *
+     * @param keys the new keys; each replaces the one with its nonce prefix
+     */
+    record KeysRewrapped(
+            BucketId bucket, String key, VersionId version, long sequence, List<WrappedKey> keys)
+            implements ObjectEvent {
+        public KeysRewrapped {
+            keys = List.copyOf(keys);
+        }
+    }
 
     record UploadStarted(
             CommandId commandId,

@@ -159,6 +159,18 @@ public sealed interface MetadataQuery {
             int partsMax)
             implements ObjectTableQuery {}
 
+    /**
+     * Requests one page of the partition's rows that need some key-encryption keys.
+     *
+     * @param after cursor from the previous page; empty for the first page
+     */
+    record FindKeyUses(int partition, List<String> kekIds, Bytes after)
+            implements ObjectTableQuery {
+        public FindKeyUses {
+            kekIds = List.copyOf(kekIds);
+        }
+    }
+
     /** Requests one page of the partition's multipart uploads. */
     record ListUploads(int partition, UploadsQuery query) implements ObjectTableQuery {}
 

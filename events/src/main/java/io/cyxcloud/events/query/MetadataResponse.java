@@ -231,4 +231,16 @@ public sealed interface MetadataResponse {
 
     /** The query is invalid. */
     record InvalidQueryResponse(String detail) implements MetadataResponse {}
+
+    /**
+     * One page of rows that need some key-encryption keys. It may be empty although it has a
+     * cursor.
+     *
+     * @param next cursor for the next page; empty on the last page
+     */
+    record KeyUsesResponse(List<KeyUse> uses, Bytes next) implements MetadataResponse {
+        public KeyUsesResponse {
+            uses = List.copyOf(uses);
+        }
+    }
 }

@@ -50,6 +50,17 @@ public record StreamManifest(
                 stream, chunkSizeBytes, chunkCount, lengthBytes, key, chunkSizeBytesMax, endMs);
     }
 
+    public StreamManifest withKey(WrappedKey newKey) {
+        return new StreamManifest(
+                stream,
+                chunkSizeBytes,
+                chunkCount,
+                lengthBytes,
+                newKey,
+                chunkSizeBytesMax,
+                leaseEndMs);
+    }
+
     public ChunkSizes sizes() {
         return new ChunkSizes(chunkSizeBytes, chunkSizeBytesMax);
     }

@@ -6,7 +6,8 @@ package io.cyxcloud.events.value;
  * @param kekId id of the key-encryption key
  * @param wrapped the data key encrypted with AES-256-GCM: a 12-byte nonce, 32 bytes and a 16-byte
  *     tag
- * @param noncePrefix 8 random bytes; a segment's nonce is this prefix followed by a 32-bit counter
+ * @param noncePrefix 8 random bytes; a segment's nonce is this prefix followed by a 32-bit counter.
+ *     It identifies the data key, because it is the only component that rewrapping keeps
  */
 public record WrappedKey(String kekId, Bytes wrapped, Bytes noncePrefix) {
     public static final int NONCE_PREFIX_BYTES = 8;

@@ -18,4 +18,21 @@ public interface KeyProvider {
      *     unknown or the wrapped key is damaged
      */
     DataKey unwrap(WrappedKey wrapped);
+
+    /**
+     * Returns the same data key and nonce prefix, wrapped with the current key-encryption key.
+     *
+     * @throws io.cyxcloud.ingest.error.IngestException as {@link #unwrap} does
+     */
+    default WrappedKey rewrap(WrappedKey old) {
+        try (DataKey key = unwrap(old)) {
+            WrappedKey fresh = wrap(key);
+            return new WrappedKey(fresh.kekId(), fresh.wrapped(), old.noncePrefix());
+        }
+    }
+
+    /** Returns whether an operator destroyed the key-encryption key with this id. */
+    default boolean isDestroyed(String kekId) {
+        return false;
+    }
 }

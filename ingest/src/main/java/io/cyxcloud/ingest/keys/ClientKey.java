@@ -68,6 +68,12 @@ public final class ClientKey implements KeyProvider {
         return KeyWrap.wrap(wrappingKey(prefix), ID, "", prefix, dataKey);
     }
 
+    /** The wrapping key depends on the nonce prefix, and a client key has no versions. */
+    @Override
+    public WrappedKey rewrap(WrappedKey old) {
+        return old;
+    }
+
     @Override
     public DataKey unwrap(WrappedKey wrapped) {
         if (!wrapped.kekId().equals(ID)) {

@@ -89,6 +89,11 @@ public final class FileKeyProvider implements KeyRing {
     }
 
     @Override
+    public boolean isDestroyed(String kekId) {
+        return keys().destroyed().contains(kekId);
+    }
+
+    @Override
     public KeyProvider named(String name, String context) {
         var _ = keys().versionForWrapping(name, System.currentTimeMillis());
         return new NamedKey(name, context);

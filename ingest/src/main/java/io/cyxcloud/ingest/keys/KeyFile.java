@@ -74,10 +74,12 @@ public final class KeyFile {
                 : KeySetLine.read(file, lines.getLast(), master);
     }
 
-    /** Returns the file content, which is a single line if there is only one key version. */
+    /** Returns the file content, which is a single line if there was only ever one key version. */
     static String text(KeySet keys, @Nullable Passphrase passphrase) {
         String first = KeyLine.of(keys.newestMaster().key(), passphrase) + "\n";
-        return keys.versions().size() == 1 ? first : first + KeySetLine.of(keys) + "\n";
+        return keys.versions().size() == 1 && keys.destroyed().isEmpty()
+                ? first
+                : first + KeySetLine.of(keys) + "\n";
     }
 
     /** Updates the keys atomically. Concurrent updates are serialized. */

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 
 /**
  * The contents of a key file: named keys and their versions. The newest active version wraps new
- * data keys, and every version can unwrap indefinitely. Immutable.
+ * data keys, and every version can unwrap until it is destroyed. Immutable.
  */
 public final class KeySet {
     /** The name of the master key, which is used when no other key is specified. */
@@ -42,12 +42,22 @@ public final class KeySet {
      */
     public record Summary(String name, int versionCount, long fromMs, boolean enabled) {}
 
+    /**
+     * A version that wraps no new data keys, because a later version of its key is active.
+     *
+     * @param fromMs when it became active, Unix ms; 0 if unknown
+     * @param untilMs when a later version became active, Unix ms
+     */
+    public record RetiredVersion(String name, String id, long fromMs, long untilMs) {}
+
     private final List<Version> versions; // oldest first for each name
     private final Set<String> disabled;
+    private final Set<String> destroyed; // version ids
     private final Map<String, List<Version>> byName = new LinkedHashMap<>();
     private final Map<String, Version> byId = new HashMap<>();
 
-    KeySet(List<Version> versions, Set<String> disabled) {
+    KeySet(List<Version> versions, Set<String> disabled, Set<String> destroyed) {
+        this.destroyed = Collections.unmodifiableSet(new TreeSet<>(destroyed));
         this.versions = List.copyOf(versions);
         this.disabled = Collections.unmodifiableSet(new TreeSet<>(disabled));
         for (Version version : versions) {
@@ -61,7 +71,7 @@ public final class KeySet {
 
     /** Returns a set that contains only the given master key. */
     static KeySet of(DataKey master) {
-        return new KeySet(List.of(version(MASTER, 0, master)), Set.of());
+        return new KeySet(List.of(version(MASTER, 0, master)), Set.of(), Set.of());
     }
 
     static Version version(String name, long fromMs, DataKey key) {
@@ -104,7 +114,44 @@ public final class KeySet {
         } else {
             now.add(name);
         }
-        return new KeySet(versions, now);
+        return new KeySet(versions, now, destroyed);
+    }
+
+    /** Returns the versions that are retired at a time in Unix ms, oldest first for each key. */
+    public List<RetiredVersion> retired(long nowMs) {
+        List<RetiredVersion> retired = new ArrayList<>();
+        for (List<Version> all : byName.values()) {
+            int first = retired.size();
+            long untilMs = Long.MAX_VALUE;
+            for (Version version : all.reversed()) {
+                if (untilMs <= nowMs) {
+                    retired.add(
+                            first,
+                            new RetiredVersion(
+                                    version.name(), version.id(), version.fromMs(), untilMs));
+                }
+                untilMs = Math.min(untilMs, version.fromMs());
+            }
+        }
+        return retired;
+    }
+
+    /**
+     * Returns a copy without the key material of a version. The caller must ensure that nothing
+     * needs it. The id stays, so that a destroyed version can be told from a wrong key file.
+     *
+     * @throws IngestException {@code KEY} unless the version is {@linkplain #retired retired}
+     */
+    public KeySet destroy(String id, long nowMs) {
+        if (retired(nowMs).stream().noneMatch(version -> version.id().equals(id))) {
+            throw keyError(id + " cannot be destroyed: it is not an earlier version of a key");
+        }
+        Set<String> ids = new HashSet<>(destroyed);
+        ids.add(id);
+        return new KeySet(
+                versions.stream().filter(version -> !version.id().equals(id)).toList(),
+                disabled,
+                ids);
     }
 
     /** Returns a summary of every key, in creation order. */
@@ -142,6 +189,9 @@ public final class KeySet {
      */
     Version versionForUnwrapping(String name, String id) {
         enabled(name);
+        if (destroyed.contains(id)) {
+            throw keyError("the data key is wrapped with " + id + ", which was destroyed");
+        }
         Version version = byId.get(id);
         if (version == null || !version.name().equals(name)) {
             throw keyError(
@@ -165,6 +215,10 @@ public final class KeySet {
         return disabled;
     }
 
+    Set<String> destroyed() {
+        return destroyed;
+    }
+
     private List<Version> enabled(String name) {
         List<Version> all = of(name);
         if (disabled.contains(name)) {
@@ -184,12 +238,12 @@ public final class KeySet {
     }
 
     private KeySet with(Version version) {
-        if (versions.size() == VERSIONS_MAX) {
+        if (versions.size() + destroyed.size() >= VERSIONS_MAX) {
             throw keyError("the limit of " + VERSIONS_MAX + " key versions has been reached");
         }
         List<Version> more = new ArrayList<>(versions);
         more.add(version);
-        return new KeySet(more, disabled);
+        return new KeySet(more, disabled, destroyed);
     }
 
     private static IngestException keyError(String message) {

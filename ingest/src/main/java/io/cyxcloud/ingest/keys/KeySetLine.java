@@ -23,11 +23,13 @@ import javax.crypto.spec.GCMParameterSpec;
  * cyx-keys-1 &lt;nonce 24, text, tag 32 hex digits&gt;
  * </pre>
  *
- * The plaintext has one line per version, oldest first, and one line per disabled key:
+ * The plaintext has one line per version, oldest first, one per disabled key and one per destroyed
+ * version:
  *
  * <pre>
  * key &lt;name&gt; &lt;activation time, Unix ms&gt; &lt;64 hex digits; "-" for the first line's key&gt;
  * disabled &lt;name&gt;
+ * destroyed &lt;id&gt;
  * </pre>
  */
 final class KeySetLine {
@@ -48,6 +50,7 @@ final class KeySetLine {
                     .append('\n');
         }
         keys.disabled().forEach(name -> text.append("disabled ").append(name).append('\n'));
+        keys.destroyed().forEach(id -> text.append("destroyed ").append(id).append('\n'));
         byte[] nonce = new byte[NONCE_BYTES];
         RANDOM.nextBytes(nonce);
         try {
@@ -85,6 +88,7 @@ final class KeySetLine {
     private static KeySet parse(String text, DataKey master) {
         List<KeySet.Version> versions = new ArrayList<>();
         Set<String> disabled = new HashSet<>();
+        Set<String> destroyed = new HashSet<>();
         text.lines()
                 .forEach(line -> {
                     String[] fields = line.split(" ", -1);
@@ -96,12 +100,14 @@ final class KeySetLine {
                         versions.add(KeySet.version(fields[1], Long.parseLong(fields[2]), key));
                     } else if (fields.length == 2 && fields[0].equals("disabled")) {
                         disabled.add(fields[1]);
+                    } else if (fields.length == 2 && fields[0].equals("destroyed")) {
+                        destroyed.add(fields[1]);
                     } else {
                         throw new IllegalArgumentException(
                                 "unexpected line with " + fields.length + " fields");
                     }
                 });
-        return new KeySet(versions, disabled);
+        return new KeySet(versions, disabled, destroyed);
     }
 
     private static String hex(DataKey key) {

@@ -62,6 +62,15 @@ public final class LabelCipher {
         return decrypt(INDEX_PURPOSE + pack, bytes, INDEXES);
     }
 
+    /** Returns whether the bytes are a label or an index whose key an operator destroyed. */
+    public boolean hasDestroyedKey(byte[] bytes) {
+        try {
+            return keys.isDestroyed(ENCRYPTED_LABELS.decode(bytes).key().kekId());
+        } catch (UnreadableRecordException e) {
+            return false;
+        }
+    }
+
     private byte[] encrypt(String associatedData, byte[] plain) {
         EncryptedSegment encrypted = EncryptedSegment.encrypt(keys, ascii(associatedData), plain);
         return ENCRYPTED_LABELS.encode(new EncryptedLabel(encrypted.key(), encrypted.ciphertext()));

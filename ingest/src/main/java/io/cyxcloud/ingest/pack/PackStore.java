@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * index but no object's key. Calls block. Thread-safe.
  *
  * <pre>
- * | entry 0 | entry 1 | ... | 0 .. k-1 zeros | encrypted index | index length (4) | "CYXP" |
+ * | entry 0 | entry 1 | ... | 0 .. k-1 zeros | encrypted index | footer |
+ * footer: | entries' length (4) | entries' CRC32C (4) | index length (4) | "CYXP" |
  * </pre>
  */
 public final class PackStore {
@@ -42,7 +43,7 @@ public final class PackStore {
      */
     private static final long LEASE_MS_MAX = 3_600_000;
 
-    private static final int FOOTER_BYTES = 8;
+    private static final int FOOTER_BYTES = 16;
     private static final int MAGIC = 0x43595850;
 
     private final ChunkWriter writer;
@@ -75,7 +76,7 @@ public final class PackStore {
             entriesBytes += entry.ciphertext().readableBytes();
         }
         PackIndex index = new PackIndex(storageClass.name(), labels, (int) crc.getValue());
-        byte[] tail = tail(indexes.encrypt(pack, index));
+        byte[] tail = tail(indexes.encrypt(pack, index), entriesBytes, index.crc32c());
         try (ChunkBuffer chunk = writer.allocate(storageClass, entriesBytes + tail.length)) {
             for (PackEntry entry : entries) {
                 ByteBuf bytes = entry.ciphertext();
@@ -148,13 +149,7 @@ public final class PackStore {
 
     private @Nullable List<byte[]> verifiedEntries(
             ChunkLocation location, ChunkPieces pack, List<ObjectBody.Packed> bodies) {
-        int footerAt = end(location) - FOOTER_BYTES;
-        int length = indexBytes(pack, footerAt);
-        PackIndex index =
-                length <= 0 || length > footerAt
-                        ? null
-                        : decryptIndex(location, pack, footerAt - length, length);
-        if (index == null || index.crc32c() != entriesCrc(pack, index)) {
+        if (!isIntact(location, pack)) {
             return null;
         }
         Map<Integer, byte[]> copies = new HashMap<>();
@@ -166,11 +161,32 @@ public final class PackStore {
         return ciphertexts;
     }
 
-    private static int entriesCrc(ChunkPieces pack, PackIndex index) {
-        int entriesBytes = 0;
-        for (PackLabel label : index.labels()) {
-            entriesBytes += EntryCipher.encryptedBytes(label.lengthBytes());
+    /** The footer's checksum is not authenticated, so it counts only if the index is gone. */
+    private boolean isIntact(ChunkLocation location, ChunkPieces pack) {
+        int footerAt = end(location) - FOOTER_BYTES;
+        int length = indexBytes(pack, footerAt);
+        if (length <= 0 || length > footerAt) {
+            return false;
         }
+        if (indexes.hasDestroyedKey(copy(pack, footerAt - length, length))) {
+            ByteBuffer footer = ByteBuffer.wrap(copy(pack, footerAt, FOOTER_BYTES));
+            int entriesBytes = footer.getInt();
+            return entriesBytes > 0
+                    && entriesBytes <= footerAt - length
+                    && footer.getInt() == entriesCrc(pack, entriesBytes);
+        }
+        PackIndex index = decryptIndex(location, pack, footerAt - length, length);
+        return index != null
+                && index.crc32c()
+                        == entriesCrc(
+                                pack,
+                                index.labels().stream()
+                                        .mapToInt(label ->
+                                                EntryCipher.encryptedBytes(label.lengthBytes()))
+                                        .sum());
+    }
+
+    private static int entriesCrc(ChunkPieces pack, int entriesBytes) {
         CRC32C crc = new CRC32C();
         byte[] block = new byte[Math.min(entriesBytes, ChunkPlan.SEGMENT_BYTES)];
         for (int at = 0; at < entriesBytes; at += block.length) {
@@ -187,9 +203,11 @@ public final class PackStore {
         return indexes.decryptIndex(pack, copy(bytes, offset, length)).orElse(null);
     }
 
-    private static byte[] tail(byte[] index) {
+    private static byte[] tail(byte[] index, int entriesBytes, int crc32c) {
         return ByteBuffer.allocate(index.length + FOOTER_BYTES)
                 .put(index)
+                .putInt(entriesBytes)
+                .putInt(crc32c)
                 .putInt(index.length)
                 .putInt(MAGIC)
                 .array();
@@ -198,7 +216,7 @@ public final class PackStore {
     /** Returns the index length in a footer, or 0 if the bytes are not the footer of a pack. */
     private static int indexBytes(ChunkPieces bytes, int footerAt) {
         ByteBuffer footer = ByteBuffer.wrap(copy(bytes, footerAt, FOOTER_BYTES));
-        return footer.getInt(Integer.BYTES) == MAGIC ? footer.getInt(0) : 0;
+        return footer.getInt(3 * Integer.BYTES) == MAGIC ? footer.getInt(2 * Integer.BYTES) : 0;
     }
 
     private static byte[] copy(ChunkPieces bytes, int offset, int length) {

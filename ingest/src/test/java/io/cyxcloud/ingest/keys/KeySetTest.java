@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.ingest.crypto.DataKey;
 import io.cyxcloud.ingest.crypto.KeyProvider;
-import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.error.IngestException.Kind;
+import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,6 +60,42 @@ class KeySetTest {
         assertThat(wrap(running).kekId()).isEqualTo(second.kekId());
         running.unwrap(first).close();
         FileKeyProvider.open(file).unwrap(first).close();
+    }
+
+    @Test
+    void aDestroyedVersionIsGoneAndItsRewrappedKeysRemain() throws IOException {
+        WrappedKey old = wrap(FileKeyProvider.open(file));
+        change(keys -> keys.rotate(KeySet.MASTER, 5_000));
+        FileKeyProvider before = FileKeyProvider.open(file);
+        WrappedKey rewrapped = before.rewrap(old);
+        assertRejected(Kind.KEY, () -> change(keys -> keys.destroy(old.kekId(), 4_999)));
+        assertRejected(Kind.KEY, () -> change(keys -> keys.destroy(rewrapped.kekId(), 9_000)));
+        byte[] expected;
+        try (DataKey key = before.unwrap(old)) {
+            expected = key.getEncoded();
+        }
+
+        change(keys -> keys.destroy(old.kekId(), 5_000));
+
+        FileKeyProvider after = FileKeyProvider.open(file);
+        assertThat(after.isDestroyed(old.kekId())).isTrue();
+        assertThatThrownBy(() -> after.unwrap(old)).hasMessageContaining("was destroyed");
+        assertThat(rewrapped.noncePrefix()).isEqualTo(old.noncePrefix());
+        try (DataKey key = after.unwrap(rewrapped)) {
+            assertThat(key.getEncoded()).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void aVersionRetiresWhenAnyLaterOneBecomesActive() throws IOException {
+        KeySet keys =
+                KeyFile.read(file, null).rotate(KeySet.MASTER, 9_000).rotate(KeySet.MASTER, 5_000);
+
+        assertThat(keys.retired(4_999)).isEmpty();
+        assertThat(keys.retired(5_000))
+                .extracting(KeySet.RetiredVersion::fromMs)
+                .containsExactly(0L, 9_000L);
+        assertThat(keys.retired(5_000)).allMatch(version -> version.untilMs() == 5_000);
     }
 
     @Test

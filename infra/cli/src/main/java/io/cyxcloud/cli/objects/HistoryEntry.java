@@ -5,16 +5,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.chunk.StreamEvent.PackReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.PackReleased;
 import io.cyxcloud.events.log.LogPosition;
-import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
-import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
 import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
+import io.cyxcloud.events.object.ObjectEvent.KeysRewrapped;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
@@ -26,6 +26,7 @@ import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
+import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
@@ -120,6 +121,7 @@ record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object even
                     "data moved to %s: %s"
                             .formatted(
                                     of.body().firstStream(), version(of.sequence(), of.version()));
+            case KeysRewrapped of -> "data keys rewrapped: " + version(of.sequence(), of.version());
             case UploadStarted of -> "upload started: " + of.upload();
             case PartCommitted of ->
                     String.format(

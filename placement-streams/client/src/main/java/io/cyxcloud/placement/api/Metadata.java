@@ -5,14 +5,16 @@ import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.LogPosition;
-import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
+import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.query.BucketReply;
 import io.cyxcloud.events.query.CompactionReason;
 import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.events.query.MetadataResponse.KeyUsesResponse;
 import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
 import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.events.query.ObjectPage;
@@ -235,6 +237,17 @@ public interface Metadata extends AutoCloseable {
      * repeated command is accepted. If the call throws, any of the commands may still take effect.
      */
     List<ObjectReply> relocate(List<RelocateData> commands);
+
+    /**
+     * Returns a page of one object partition's rows with data keys that these key-encryption keys
+     * wrap. A page may be empty although it has a cursor.
+     *
+     * @param after the previous page's cursor; empty for the first page
+     */
+    KeyUsesResponse keyUses(int partition, List<String> kekIds, Bytes after);
+
+    /** Executes the commands as {@link #relocate} does. */
+    List<ObjectReply> rewrap(List<RewrapKeys> commands);
 
     /**
      * Returns a view pinned to one bucket. Its calls fail if that bucket is deleted, even if the

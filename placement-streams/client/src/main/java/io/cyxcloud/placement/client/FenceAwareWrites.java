@@ -11,6 +11,7 @@ import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectAcl;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectLegalHold;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectRetention;
@@ -19,8 +20,8 @@ import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectCommand.UnfenceBucket;
 import io.cyxcloud.events.query.MetadataQuery.FindObject;
 import io.cyxcloud.events.query.MetadataResponse.ObjectResponse;
-import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.BucketState.BucketActive;
@@ -170,6 +171,7 @@ final class FenceAwareWrites {
                             c.atMs());
             case RelocateData _ ->
                     throw new IllegalStateException("a fence does not reject relocations");
+            case RewrapKeys c -> new RewrapKeys(c.commandId(), to, c.key(), c.version(), c.keys());
             case StartUpload c ->
                     new StartUpload(c.commandId(), to, c.key(), c.upload(), c.template(), c.atMs());
             case CommitPart c -> new CommitPart(c.commandId(), to, c.key(), c.upload(), c.part());

@@ -1,12 +1,12 @@
 package io.cyxcloud.placement.client;
 
-import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.query.MetadataQuery.FindPackMembers;
 import io.cyxcloud.events.query.MetadataQuery.FindPackedVersions;
 import io.cyxcloud.events.query.MetadataQuery.RelocationQuery;
-import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.query.MetadataResponse.PackMembersResponse;
 import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
+import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.PackMember;
 import io.cyxcloud.events.query.StoredVersion;
@@ -47,9 +47,9 @@ final class RelocationClient {
         this.deadline = deadline;
     }
 
-    List<ObjectReply> relocate(List<RelocateData> all) {
+    <C extends ForKey> List<ObjectReply> execute(List<C> all) {
         List<ObjectReply> replies = new ArrayList<>(all.size());
-        for (List<RelocateData> batch : batches(all, COMMANDS_IN_FLIGHT_MAX, _ -> 1)) {
+        for (List<C> batch : batches(all, COMMANDS_IN_FLIGHT_MAX, _ -> 1)) {
             replies.addAll(commands.executeAll(batch, Deadline.in(deadline)));
         }
         return replies;

@@ -1,25 +1,26 @@
 package io.cyxcloud.placement.client;
 
-import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
+import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.LogPosition;
-import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
-import io.cyxcloud.events.query.BucketReply;
+import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
+import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.query.BucketReply.BucketDone;
 import io.cyxcloud.events.query.BucketReply.BucketRejected;
+import io.cyxcloud.events.query.BucketReply;
 import io.cyxcloud.events.query.CompactionReason;
 import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ListedObject;
-import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataQuery.FindChunks;
 import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
 import io.cyxcloud.events.query.MetadataQuery.FindHistory;
 import io.cyxcloud.events.query.MetadataQuery.FindInlineVersions;
+import io.cyxcloud.events.query.MetadataQuery.FindKeyUses;
 import io.cyxcloud.events.query.MetadataQuery.FindObject;
 import io.cyxcloud.events.query.MetadataQuery.FindObjectAsOf;
 import io.cyxcloud.events.query.MetadataQuery.FindPacks;
@@ -30,11 +31,12 @@ import io.cyxcloud.events.query.MetadataQuery.ListObjects;
 import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.events.query.MetadataQuery.ListUploads;
 import io.cyxcloud.events.query.MetadataQuery.ListVersions;
-import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.events.query.MetadataResponse.ChunksResponse;
 import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.query.MetadataResponse.HistoryResponse;
+import io.cyxcloud.events.query.MetadataResponse.KeyUsesResponse;
 import io.cyxcloud.events.query.MetadataResponse.ObjectPageResponse;
 import io.cyxcloud.events.query.MetadataResponse.ObjectResponse;
 import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
@@ -44,9 +46,10 @@ import io.cyxcloud.events.query.MetadataResponse.StoredSizeResponse;
 import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.events.query.MetadataResponse.UploadPageResponse;
 import io.cyxcloud.events.query.MetadataResponse.VersionPageResponse;
+import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.query.ObjectPage;
-import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.PartPage;
 import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.query.StoredSize;
@@ -379,6 +382,17 @@ public final class RoutedMetadata implements Metadata {
     }
 
     @Override
+    public KeyUsesResponse keyUses(int partition, List<String> kekIds, Bytes after) {
+        var query = new FindKeyUses(partition, kekIds, after);
+        return client.query(query, KeyUsesResponse.class, Deadline.in(deadline));
+    }
+
+    @Override
+    public List<ObjectReply> rewrap(List<RewrapKeys> rewraps) {
+        return new RelocationClient(client, commands, deadline).execute(rewraps);
+    }
+
+    @Override
     public PacksResponse packsToCompact(
             int partition, CompactionReason reason, long beforeMs, Bytes after, int countMax) {
         var query = new FindPacks(partition, reason, beforeMs, after, countMax);
@@ -393,7 +407,7 @@ public final class RoutedMetadata implements Metadata {
     @Override
     public List<ObjectReply> relocate(List<RelocateData> relocations) {
         List<ObjectReply> replies =
-                new RelocationClient(client, commands, deadline).relocate(relocations);
+                new RelocationClient(client, commands, deadline).execute(relocations);
         for (ObjectReply reply : replies) {
             if (reply instanceof ObjectRejected rejected) {
                 clock.advanceTo(rejected.logMs());

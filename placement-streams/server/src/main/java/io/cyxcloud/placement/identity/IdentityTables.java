@@ -4,7 +4,6 @@ import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.EntityRow;
-import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.CreateEntity;
 import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
@@ -12,20 +11,23 @@ import io.cyxcloud.events.identity.IdentityCommand.DeleteAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteEntity;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteUser;
 import io.cyxcloud.events.identity.IdentityCommand.ReplaceDocument;
+import io.cyxcloud.events.identity.IdentityCommand.RewrapSecret;
 import io.cyxcloud.events.identity.IdentityCommand.SetAccessKeyStatus;
 import io.cyxcloud.events.identity.IdentityCommand.SetAttachment;
 import io.cyxcloud.events.identity.IdentityCommand.SetInlinePolicy;
 import io.cyxcloud.events.identity.IdentityCommand.SetMembership;
 import io.cyxcloud.events.identity.IdentityCommand.SetUserQuota;
-import io.cyxcloud.events.identity.IdentityEvent;
+import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyStatusChanged;
 import io.cyxcloud.events.identity.IdentityEvent.EntityChanged;
 import io.cyxcloud.events.identity.IdentityEvent.EntityDeleted;
+import io.cyxcloud.events.identity.IdentityEvent.SecretRewrapped;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
+import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.state.AccessKeyOwnerRow;
@@ -88,6 +90,8 @@ public final class IdentityTables {
                             false);
             case SetAccessKeyStatus set ->
                     new IdentityState(previousReply, userOfKey(set.accessKey()), true, 0, false);
+            case RewrapSecret rewrap ->
+                    new IdentityState(previousReply, userOfKey(rewrap.accessKey()), true, 0, false);
             case DeleteAccessKey delete ->
                     new IdentityState(previousReply, userOfKey(delete.accessKey()), true, 0, false);
         };
@@ -212,7 +216,11 @@ public final class IdentityTables {
                             IdentityKeys.accessKey(created.accessKey()),
                             new AccessKeyOwnerRow(created.user()));
             case AccessKeyDeleted deleted -> rows.drop(IdentityKeys.accessKey(deleted.accessKey()));
-            case UserCreated _, UserDeleted _, UserQuotaSet _, AccessKeyStatusChanged _ -> {}
+            case UserCreated _,
+                    UserDeleted _,
+                    UserQuotaSet _,
+                    AccessKeyStatusChanged _,
+                    SecretRewrapped _ -> {}
         }
     }
 

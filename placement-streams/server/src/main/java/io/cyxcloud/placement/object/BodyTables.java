@@ -1,12 +1,13 @@
 package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.RemovedRow;
 import io.cyxcloud.events.state.VersionRow;
@@ -122,7 +123,8 @@ final class BodyTables {
             ObjectRow successor = successors.get(row.sequence());
             if (successor == null || !successor.id().equals(row.id())) {
                 remove(bucket, key, row, after.history().erased().contains(row.id()), at);
-            } else if (!successor.version().body().equals(row.version().body())) {
+            } else if (!(command instanceof RewrapKeys)
+                    && !successor.version().body().equals(row.version().body())) {
                 leave(bucket, key, row, successor.version().body(), at);
             }
         }

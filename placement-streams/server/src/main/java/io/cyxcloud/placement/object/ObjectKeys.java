@@ -184,6 +184,11 @@ final class ObjectKeys {
         return new KeyBuilder('j').uuid(bucket.value()).escaped(key).uuid(version.value()).key();
     }
 
+    /** Extracts the object key from the key of a removed version. */
+    static String removedKey(Bytes row) {
+        return escapedKey(row, UUID_BYTES);
+    }
+
     /** Returns the key prefix of the removed versions of an object key. */
     static Bytes removedOfKey(BucketId bucket, String key) {
         return new KeyBuilder('j').uuid(bucket.value()).escaped(key).key();
@@ -310,6 +315,11 @@ final class ObjectKeys {
                 .uuid(upload.value())
                 .number(number, 2)
                 .key();
+    }
+
+    /** Extracts the object key from the key of a part. */
+    static String partKey(Bytes row) {
+        return escapedKey(row, UUID_BYTES + 2);
     }
 
     /** Returns the key prefix of all rows of a bucket in a table. */

@@ -8,6 +8,8 @@ import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.query.ListedUpload;
 import io.cyxcloud.events.query.ListedVersion;
 import io.cyxcloud.events.query.MetadataQuery.FindInlineVersions;
+import io.cyxcloud.events.query.MetadataQuery.FindKeyUses;
+import io.cyxcloud.events.query.MetadataResponse.KeyUsesResponse;
 import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.ObjectCount;
@@ -172,6 +174,11 @@ public final class ObjectView implements PartitionView {
     /** Returns the versions of those members whose bytes are still in their pack. */
     public StoredVersionsResponse packedVersions(List<PackMember> members) {
         return new RelocationScan(open, rows, tables.versions()).packed(members);
+    }
+
+    /** Returns a page of the rows that need some key-encryption keys. */
+    public KeyUsesResponse keyUses(FindKeyUses find) {
+        return open.read(() -> KeyUseScan.page(rows, find));
     }
 
     /** Starts a scan for items that lifecycle rules may expire. */

@@ -2,10 +2,9 @@ package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.bucket.LifecycleRule;
 import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
-import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
@@ -13,6 +12,8 @@ import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
+import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.query.StoredVersion;
 import io.cyxcloud.events.state.MarkerRow;
 import io.cyxcloud.events.state.ObjectRow;
@@ -20,9 +21,9 @@ import io.cyxcloud.events.state.RemovedRow;
 import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.VersionId;
-import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
+import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.object.core.ErasureDecider;
 import io.cyxcloud.placement.object.core.KeyHistory;
 import io.cyxcloud.placement.object.core.ObjectState;
@@ -290,16 +291,17 @@ public final class VersionTables {
         }
         if (!Objects.equals(before.row(), after.row())) {
             Bytes current = ObjectKeys.object(bucket, key);
-            // A relocated row keeps its time, so as-of reads and listings see no change.
-            boolean isRelocation = command instanceof RelocateData;
-            if (before.row() != null && !isRelocation && !erased.contains(before.row().id())) {
+            // A relocated or rewrapped row keeps its time, so as-of reads and listings see no
+            // change.
+            boolean isInvisible = command instanceof RelocateData || command instanceof RewrapKeys;
+            if (before.row() != null && !isInvisible && !erased.contains(before.row().id())) {
                 history.archive(bucket, key, before.row(), at);
             }
             if (after.row() == null) {
                 rows.drop(current);
             } else {
                 ObjectRow row = BodyTables.withoutBytes(after.row());
-                rows.put(OBJECT, current, isRelocation ? row : row.withSince(at.timeMs()));
+                rows.put(OBJECT, current, isInvisible ? row : row.withSince(at.timeMs()));
             }
         }
 

@@ -3,7 +3,6 @@ package io.cyxcloud.placement.query;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.query.BucketReply.BucketDone;
-import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataQuery.FindAlerts;
 import io.cyxcloud.events.query.MetadataQuery.FindBucket;
 import io.cyxcloud.events.query.MetadataQuery.FindBucketOutcome;
@@ -16,6 +15,7 @@ import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
 import io.cyxcloud.events.query.MetadataQuery.FindHistory;
 import io.cyxcloud.events.query.MetadataQuery.FindIdentityOutcome;
 import io.cyxcloud.events.query.MetadataQuery.FindInlineVersions;
+import io.cyxcloud.events.query.MetadataQuery.FindKeyUses;
 import io.cyxcloud.events.query.MetadataQuery.FindObject;
 import io.cyxcloud.events.query.MetadataQuery.FindObjectAsOf;
 import io.cyxcloud.events.query.MetadataQuery.FindObjectCounts;
@@ -33,7 +33,7 @@ import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.events.query.MetadataQuery.ListUploads;
 import io.cyxcloud.events.query.MetadataQuery.ListVersions;
 import io.cyxcloud.events.query.MetadataQuery.RelocationQuery;
-import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataResponse.AlertsResponse;
 import io.cyxcloud.events.query.MetadataResponse.BucketOutcomeResponse;
 import io.cyxcloud.events.query.MetadataResponse.BucketResponse;
@@ -51,6 +51,7 @@ import io.cyxcloud.events.query.MetadataResponse.SettingResponse;
 import io.cyxcloud.events.query.MetadataResponse.StoredSizeResponse;
 import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.query.MetadataResponse.UsersResponse;
+import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
 import io.cyxcloud.events.state.BucketRow;
@@ -172,6 +173,7 @@ public final class QueryService implements MetadataRoute {
                         FindHistory _,
                         FindStoredSize _,
                         FindParts _,
+                        FindKeyUses _,
                         FindHeldShards _,
                         RelocationQuery _,
                         ListObjects _,
@@ -336,6 +338,7 @@ public final class QueryService implements MetadataRoute {
                             : logTimeNotReached(list.timeMs());
             case ListVersions list -> ObjectResponses.versions(view, list);
             case ListObjects list -> ObjectResponses.objects(view, list);
+            case FindKeyUses find -> view.keyUses(find);
             case FindParts find -> ObjectResponses.parts(view, find);
             case ListUploads list -> ObjectResponses.uploads(view, list);
             case FindObjectOutcome _ -> throw new IllegalStateException("handled above");

@@ -6,18 +6,18 @@ import io.cyxcloud.events.identity.AccessKeyRow;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
-import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteUser;
 import io.cyxcloud.events.identity.IdentityCommand.SetAccessKeyStatus;
 import io.cyxcloud.events.identity.IdentityCommand.SetUserQuota;
+import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityLimits;
-import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.IdentityReply.EntityDone;
 import io.cyxcloud.events.identity.IdentityReply.IdentityDone;
+import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.Quota;
@@ -117,6 +117,7 @@ class IdentityModelTest {
                     }
                     yield allowed;
                 }
+                case IdentityCommand.RewrapSecret c -> has(c.accessKey());
                 case DeleteAccessKey c -> {
                     boolean allowed = has(c.accessKey());
                     for (UserRow user : List.copyOf(users.values())) {

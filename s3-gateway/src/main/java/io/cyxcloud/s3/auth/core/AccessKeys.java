@@ -2,17 +2,20 @@ package io.cyxcloud.s3.auth.core;
 
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.EncryptedSecret;
-import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyStatusChanged;
+import io.cyxcloud.events.identity.IdentityEvent.SecretRewrapped;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
+import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityLimits;
 import io.cyxcloud.events.value.Quota;
+import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import io.cyxcloud.s3.policy.core.IdentityPolicyStore;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -68,9 +71,21 @@ public final class AccessKeys {
                 require(stored != null, event);
                 keys.put(changed.accessKey(), with(stored, changed.status()));
             }
+            case SecretRewrapped rewrapped ->
+                    require(
+                            keys.computeIfPresent(
+                                            rewrapped.accessKey(),
+                                            (_, stored) -> rewrapped(stored, rewrapped.key()))
+                                    != null,
+                            event);
             case AccessKeyDeleted deleted ->
                     require(keys.remove(deleted.accessKey()) != null, event);
         }
+    }
+
+    /** Returns all keys, active or not, in no particular order. */
+    public List<StoredKey> all() {
+        return List.copyOf(keys.values());
     }
 
     /** Returns the key if it exists and is active. */
@@ -104,6 +119,17 @@ public final class AccessKeys {
             throw new IllegalStateException("unknown access key");
         }
         return new StoredKey(key.accessKey(), key.secret(), key.ownerId(), key.userName(), status);
+    }
+
+    private static StoredKey rewrapped(StoredKey key, WrappedKey dataKey) {
+        return key.secret().key().noncePrefix().equals(dataKey.noncePrefix())
+                ? new StoredKey(
+                        key.accessKey(),
+                        new EncryptedSecret(dataKey, key.secret().ciphertext()),
+                        key.ownerId(),
+                        key.userName(),
+                        key.status())
+                : key;
     }
 
     private static void require(boolean condition, IdentityEvent event) {

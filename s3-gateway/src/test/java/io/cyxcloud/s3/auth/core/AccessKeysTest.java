@@ -8,6 +8,7 @@ import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyStatusChanged;
+import io.cyxcloud.events.identity.IdentityEvent.SecretRewrapped;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.value.Bytes;
@@ -49,6 +50,15 @@ class AccessKeysTest {
         keys.apply(new AccessKeyDeleted(COMMAND, "alice", "KEY1", 4));
         assertThat(keys.active("KEY1")).isEmpty();
         assertThat(keys.active("KEY2")).isEmpty();
+    }
+
+    @Test
+    void rewrapsOnlyTheSecretWithTheSameDataKey() {
+        var same = new WrappedKey("new", Bytes.ofHex("01"), SECRET.key().noncePrefix());
+        var other = new WrappedKey("new", Bytes.ofHex("02"), Bytes.ofHex("0102030405060708"));
+        keys.apply(new SecretRewrapped(COMMAND, "alice", "KEY1", same));
+        keys.apply(new SecretRewrapped(COMMAND, "alice", "KEY1", other));
+        assertThat(keys.all()).extracting(key -> key.secret().key()).containsExactly(same);
     }
 
     @Test

@@ -1,16 +1,16 @@
 package io.cyxcloud.tools.salvage.core;
 
-import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
+import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
-import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
 import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
+import io.cyxcloud.events.object.ObjectEvent.KeysRewrapped;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
@@ -22,6 +22,7 @@ import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
+import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.state.ObjectRow;
@@ -69,6 +70,7 @@ public final class InlineObjectFold {
             case ObjectDeleted deleted -> fold(deleted.key(), deleted);
             case ObjectTagged tagged -> fold(tagged.key(), tagged);
             case ObjectErased _, ObjectRetentionSet _, ObjectLegalHoldSet _, ObjectAclSet _ -> {}
+            case KeysRewrapped rewrapped -> fold(rewrapped.key(), rewrapped);
             case DataRelocated _ -> {} // The log still has the bytes.
             case UploadStarted _, PartCommitted _, UploadCompleted _, UploadAborted _ -> {}
             case BucketFenced _, BucketUnfenced _, BucketRulesApplied _ -> {}

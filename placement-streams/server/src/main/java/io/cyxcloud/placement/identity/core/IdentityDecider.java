@@ -2,25 +2,27 @@ package io.cyxcloud.placement.identity.core;
 
 import io.cyxcloud.events.identity.AccessKeyRow;
 import io.cyxcloud.events.identity.AccessKeyStatus;
-import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteUser;
+import io.cyxcloud.events.identity.IdentityCommand.RewrapSecret;
 import io.cyxcloud.events.identity.IdentityCommand.SetAccessKeyStatus;
 import io.cyxcloud.events.identity.IdentityCommand.SetUserQuota;
-import io.cyxcloud.events.identity.IdentityEvent;
+import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyStatusChanged;
+import io.cyxcloud.events.identity.IdentityEvent.SecretRewrapped;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
+import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityLimits;
 import io.cyxcloud.events.identity.IdentityRejection;
-import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.IdentityReply.IdentityDone;
 import io.cyxcloud.events.identity.IdentityReply.IdentityRejected;
+import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.regex.Pattern;
@@ -57,6 +59,7 @@ public final class IdentityDecider {
             case SetUserQuota set -> setQuota(state.user(), set);
             case CreateAccessKey create -> createKey(state, create);
             case SetAccessKeyStatus set -> setStatus(state.user(), set);
+            case RewrapSecret rewrap -> rewrap(state.user(), rewrap);
             case DeleteAccessKey delete -> deleteKey(state.user(), delete);
         };
     }
@@ -202,6 +205,16 @@ public final class IdentityDecider {
                                 set.accessKey(),
                                 set.status(),
                                 set.atMs()));
+    }
+
+    private static Decision<IdentityEvent, IdentityReply> rewrap(
+            @Nullable UserRow user, RewrapSecret rewrap) {
+        return user == null
+                ? noSuchKey(rewrap.accessKey())
+                : accepted(
+                        user,
+                        new SecretRewrapped(
+                                rewrap.commandId(), user.name(), rewrap.accessKey(), rewrap.key()));
     }
 
     private static Decision<IdentityEvent, IdentityReply> deleteKey(

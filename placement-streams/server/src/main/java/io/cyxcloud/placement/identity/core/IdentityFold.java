@@ -2,13 +2,14 @@ package io.cyxcloud.placement.identity.core;
 
 import io.cyxcloud.events.identity.AccessKeyRow;
 import io.cyxcloud.events.identity.AccessKeyStatus;
-import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyStatusChanged;
+import io.cyxcloud.events.identity.IdentityEvent.SecretRewrapped;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
+import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.value.Quota;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ public final class IdentityFold {
             case UserQuotaSet set -> set.name();
             case AccessKeyCreated created -> created.user();
             case AccessKeyStatusChanged changed -> changed.user();
+            case SecretRewrapped rewrapped -> rewrapped.user();
             case AccessKeyDeleted deleted -> deleted.user();
         };
     }
@@ -63,6 +65,7 @@ public final class IdentityFold {
                                 user,
                                 user.keys().stream().map(key -> changed(key, changed)).toList()));
             }
+            case SecretRewrapped _ -> Optional.of(requireUser(row, event));
             case AccessKeyDeleted deleted -> {
                 UserRow user = requireUser(row, event);
                 yield Optional.of(

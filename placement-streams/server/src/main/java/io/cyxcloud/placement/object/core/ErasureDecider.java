@@ -1,22 +1,19 @@
 package io.cyxcloud.placement.object.core;
 
-import io.cyxcloud.events.object.ObjectBody.Inline;
-import io.cyxcloud.events.object.ObjectBody.Packed;
-import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
-import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
-import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.VersionId;
-import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
+import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.ArrayList;
@@ -66,7 +63,7 @@ public final class ErasureDecider {
                     ? rejected(Rejection.NO_SUCH_KEY, "the key has no live or historical versions")
                     : rejected(Rejection.NO_SUCH_VERSION, erase.version().text());
         }
-        Set<WrappedKey> droppedKeys =
+        Set<Bytes> droppedKeys =
                 all.stream()
                         .filter(row -> named.contains(row.id()))
                         .flatMap(ErasureDecider::dataKeys)
@@ -140,16 +137,13 @@ public final class ErasureDecider {
         return rows.map(ObjectRow::id).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    private static boolean usesAnyKey(ObjectRow row, Set<WrappedKey> keys) {
+    private static boolean usesAnyKey(ObjectRow row, Set<Bytes> keys) {
         return dataKeys(row).anyMatch(keys::contains);
     }
 
-    private static Stream<WrappedKey> dataKeys(ObjectRow row) {
-        return switch (row.version().body()) {
-            case Inline inline -> Stream.of(inline.key());
-            case Packed packed -> Stream.of(packed.key());
-            case Streamed streamed -> streamed.streams().stream().map(StreamManifest::key);
-        };
+    /** Identifies data keys by their nonce prefixes, which rewrapping does not change. */
+    private static Stream<Bytes> dataKeys(ObjectRow row) {
+        return row.version().body().dataKeys().stream().map(WrappedKey::noncePrefix);
     }
 
     private static Decision<ObjectEvent, ObjectReply> rejected(Rejection rejection, String detail) {

@@ -2,12 +2,12 @@ package io.cyxcloud.placement.object.core;
 
 import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.notification.BucketNotifications;
-import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
 import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
+import io.cyxcloud.events.object.ObjectEvent.KeysRewrapped;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
@@ -19,6 +19,7 @@ import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
+import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.state.FenceRow;
@@ -83,6 +84,14 @@ public final class ObjectFold {
                             moved.version(),
                             moved.sequence(),
                             version -> version.withBody(moved.body()));
+            case KeysRewrapped rewrapped ->
+                    updateVersion(
+                            state,
+                            rewrapped.version(),
+                            rewrapped.sequence(),
+                            version ->
+                                    version.withBody(
+                                            version.body().withRewrapped(rewrapped.keys())));
             case UploadStarted started ->
                     state.withUpload(
                             new UploadRow(

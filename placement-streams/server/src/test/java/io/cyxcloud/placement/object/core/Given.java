@@ -90,7 +90,9 @@ public final class Given {
     private static WrappedKey key(long number) {
         byte[] wrapped = ByteBuffer.allocate(60).putLong(number).array();
         return new WrappedKey(
-                "file-0123456789abcdef", Bytes.copyOf(wrapped), Bytes.copyOf(new byte[8]));
+                "file-0123456789abcdef",
+                Bytes.copyOf(wrapped),
+                Bytes.copyOf(ByteBuffer.allocate(8).putLong(number).array()));
     }
 
     public static UploadPart part(int number, long content, long lengthBytes) {

@@ -1,0 +1,177 @@
+package io.cyxcloud.placement.model;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectCommand.CommitPart;
+import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
+import io.cyxcloud.events.object.ObjectCommand.StartUpload;
+import io.cyxcloud.events.object.ObjectTemplate;
+import io.cyxcloud.events.object.UploadPart;
+import io.cyxcloud.events.query.KeyUse;
+import io.cyxcloud.events.query.KeyUseKind;
+import io.cyxcloud.events.query.MetadataResponse.KeyUsesResponse;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.UploadId;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.events.value.WrappedKey;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Finding and rewrapping the data keys that an old key version wraps. */
+final class RewrapTest {
+    private final PackFixture at;
+    private final String oldKek;
+
+    RewrapTest(@TempDir Path directory) {
+        at = new PackFixture(directory);
+        oldKek = at.inline().key().kekId();
+    }
+
+    @Test
+    void rewrappingChangesOnlyTheKeysAndKeepsTheData() {
+        at.put("inline", at.inline(), 0);
+        at.putPack("packed");
+        at.put("streamed", new Streamed(List.of(stream(), stream())), 0);
+        List<String> keys = List.of("inline", "packed", "streamed");
+        List<ObjectRow> before = keys.stream().map(at::current).toList();
+        at.advance(90); // The leases have ended.
+        List<RewrapKeys> commands = uses().stream().map(this::rewrap).toList();
+
+        assertThat(at.metadata.rewrap(commands)).hasSize(3).containsOnly(new ObjectAccepted());
+
+        int eventCount = at.events.size();
+        assertThat(at.metadata.rewrap(commands)).containsOnly(new ObjectAccepted());
+        assertThat(at.events).hasSize(eventCount);
+        assertThat(uses()).isEmpty();
+        at.advance(600);
+        assertThat(at.deleted).isEmpty();
+        for (int i = 0; i < keys.size(); i++) {
+            ObjectBody body = before.get(i).version().body();
+            assertThat(at.current(keys.get(i)))
+                    .isEqualTo(
+                            before.get(i).withBody(body.withRewrapped(renewed(body.dataKeys()))));
+        }
+    }
+
+    @Test
+    void historyAndUploadsNeedTheirKeysUntilTheyEnd() {
+        at.put("inline", at.inline(), 0);
+        at.put("streamed", new Streamed(List.of(stream())), 0);
+        at.advance(1);
+        at.delete("inline");
+        at.delete("streamed");
+        var upload = new UploadId(new UUID(0, 1));
+        var template = new ObjectTemplate("COMPACT", Map.of(), Map.of(), null);
+        at.metadata.execute(
+                new StartUpload(at.command(), at.bucket, "part", upload, template, at.nowMs));
+        var part = new UploadPart(1, "0".repeat(32), at.nowMs, Map.of(), stream());
+        at.metadata.execute(new CommitPart(at.command(), at.bucket, "part", upload, part));
+
+        assertThat(uses())
+                .extracting(use -> use.kind() + " " + use.key())
+                .containsExactlyInAnyOrder("HISTORY inline", "HISTORY streamed", "UPLOAD part");
+        at.advance(330);
+        assertThat(uses()).extracting(KeyUse::kind).containsExactly(KeyUseKind.UPLOAD);
+    }
+
+    @Test
+    void pagesListEveryRowOnce() {
+        String[] keys = IntStream.range(0, 1_100).mapToObj(i -> "k" + i).toArray(String[]::new);
+        at.putPack(keys);
+        at.delete("k1");
+
+        assertThat(uses()).extracting(KeyUse::key).containsExactlyInAnyOrder(keys);
+    }
+
+    @Test
+    void staleCommandsCannotBringBackAnOldKeyOrReplaceAnother() {
+        at.put("key", at.inline(), 0);
+        List<RelocateData> staleMove = at.repack(at.inlineVersions(Long.MAX_VALUE));
+        RewrapKeys command = rewrap(uses().getFirst());
+        at.metadata.rewrap(List.of(command));
+        var foreign =
+                new RewrapKeys(
+                        at.command(),
+                        at.bucket,
+                        "key",
+                        command.version(),
+                        renewed(at.inline().dataKeys()));
+
+        assertThat(at.metadata.relocate(staleMove)).hasOnlyElementsOfType(ObjectRejected.class);
+        assertThat(at.metadata.rewrap(List.of(foreign)))
+                .hasOnlyElementsOfType(ObjectRejected.class);
+        assertThat(at.current("key").version().body().dataKeys()).isEqualTo(command.keys());
+    }
+
+    @Test
+    void anErasureRecognizesARewrappedCopyOfItsData() {
+        Inline body = at.inline();
+        at.put("key", body, 0);
+        var first = new ExactVersion(at.current("key").sequence(), at.current("key").id());
+        long thenMs = at.nowMs;
+        at.advance(1);
+        at.put("key", body, thenMs);
+        at.metadata.rewrap(
+                uses().stream()
+                        .filter(use -> use.kind() == KeyUseKind.VERSION)
+                        .map(this::rewrap)
+                        .toList());
+
+        ObjectReply reply =
+                at.metadata.execute(
+                        new EraseObject(at.command(), at.bucket, "key", first, "test", false));
+
+        assertThat(((ObjectRejected) reply).detail()).contains("shares the same data");
+    }
+
+    private StreamManifest stream() {
+        return new StreamManifest(
+                new StreamId(at.command().value()), 1 << 20, 1, 100, at.inline().key());
+    }
+
+    private RewrapKeys rewrap(KeyUse use) {
+        return new RewrapKeys(
+                at.command(),
+                use.bucket(),
+                use.key(),
+                requireNonNull(use.version()),
+                renewed(use.keys()));
+    }
+
+    private static List<WrappedKey> renewed(List<WrappedKey> keys) {
+        return keys.stream()
+                .map(key -> new WrappedKey("new", Bytes.ofHex("01"), key.noncePrefix()))
+                .toList();
+    }
+
+    private List<KeyUse> uses() {
+        List<KeyUse> uses = new ArrayList<>();
+        for (int partition = 0; partition < PackFixture.OBJECT_PARTITIONS; partition++) {
+            Bytes cursor = Bytes.EMPTY;
+            do {
+                KeyUsesResponse page = at.metadata.keyUses(partition, List.of(oldKek), cursor);
+                uses.addAll(page.uses());
+                cursor = page.next();
+            } while (cursor.size() > 0);
+        }
+        return uses;
+    }
+}
