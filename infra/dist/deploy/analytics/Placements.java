@@ -2,9 +2,13 @@ import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.codec.EventSerde;
 import io.cyxcloud.events.value.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -14,17 +18,19 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * Example Kafka consumer that sums the bytes placed on each node. It reads the available placement
  * events and exits. The next run resumes from the consumer group's committed offsets.
  *
- * <pre>java -cp 'infra/dist/target/dist/lib/*' infra/dist/deploy/analytics/Placements.java 127.0.0.1:9092</pre>
+ * <pre>
+ * cyxcloud pki analyst example --format java > analyst.properties
+ * java -cp 'infra/dist/target/dist/lib/*' infra/dist/deploy/analytics/Placements.java analyst.properties
+ * </pre>
  */
 class Placements {
-    public static void main(String[] arguments) {
-        Map<String, Object> settings =
-                Map.of(
-                        "bootstrap.servers", arguments[0],
-                        "group.id", "placements-example",
-                        "auto.offset.reset", "earliest",
-                        "isolation.level", "read_committed",
-                        "enable.auto.commit", false);
+    public static void main(String[] arguments) throws IOException {
+        Properties settings = new Properties();
+        try (var file = Files.newBufferedReader(Path.of(arguments[0]))) {
+            settings.load(file); // brokers, credentials and consumer group
+        }
+        settings.put("auto.offset.reset", "earliest");
+        settings.put("enable.auto.commit", false);
         Map<NodeId, Long> bytes = new TreeMap<>();
         try (var consumer =
                 new KafkaConsumer<>(

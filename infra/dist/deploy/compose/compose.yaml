@@ -1,6 +1,7 @@
 # 3 brokers, 3 metadata instances, 14 storage nodes in 4 datacenters, 2 gateways, repair and a
 # console, one per container. Run `docker compose up -d`. S3 is then at http://127.0.0.1:9000, and
 # `docker compose exec gateway-1 cat /etc/cyxcloud/credentials` prints the key pair.
+# `docker compose run --rm topics status` runs a command as the operator.
 #
 # `docker compose --profile observe up -d` adds third-party images: PostgreSQL with a projection of the
 # event log, Prometheus, and Grafana with the dashboards at http://127.0.0.1:3000. The `registry`
@@ -27,6 +28,8 @@ x-broker: &broker
   <<: *cyxcloud
   command: broker
   restart: unless-stopped
+  depends_on:
+    secrets: {condition: service_completed_successfully}
 
 x-voters: &voters
   CYXCLOUD_JAVA_OPTS: ${CYXCLOUD_JAVA_OPTS:-}
@@ -50,7 +53,12 @@ services:
     command:
       - init
       - --dir=/etc/cyxcloud
-      - operator:console
+      - operator:admin
+      - broker:broker-1
+      - broker:broker-2
+      - broker:broker-3
+      - console:console
+      - projection:projection
       - repair:repair
       - placement:placement-1
       - placement:placement-2

@@ -13,7 +13,7 @@ clusterDomain: cluster.local
 spread: ScheduleAnyway
 
 kafka:
-  bootstrapServers: "" # external Kafka cluster; use with broker.replicas: 0
+  bootstrapServers: "" # external Kafka cluster; use with broker.replicas: 0, and CYXCLOUD_KAFKA_PROPERTIES in environment
 
 broker:
   replicas: 3

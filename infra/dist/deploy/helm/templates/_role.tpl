@@ -13,7 +13,6 @@ Takes a dictionary:
 {{- $root := .root }}
 {{- $set := printf "%s-%s" $root.Release.Name (.set | default .role) }}
 {{- $service := printf "%s-%s" $root.Release.Name .role }}
-{{- $holder := eq .role "console" | ternary "operator" .role }}
 {{- if .values.replicas }}
 ---
 apiVersion: apps/v1
@@ -57,17 +56,15 @@ spec:
       nodeSelector:
         topology.kubernetes.io/zone: {{ . | quote }}
       {{- end }}
-      {{- if ne .role "broker" }}
       initContainers:
         - name: secrets # copies this pod's files with owner-only permissions
           image: {{ include "cyxcloud.image" $root }}
           imagePullPolicy: {{ $root.Values.image.pullPolicy }}
-          command: [/opt/cyxcloud/deploy/container/secrets, {{ $holder }}]
+          command: [/opt/cyxcloud/deploy/container/secrets, {{ .role }}]
           securityContext: {{- include "cyxcloud.confined" . | nindent 12 }}
           volumeMounts:
             - {name: given, mountPath: /run/secrets/cyxcloud, readOnly: true}
             - {name: secrets, mountPath: /etc/cyxcloud}
-      {{- end }}
       containers:
         - name: {{ .role }}
           image: {{ include "cyxcloud.image" $root }}
@@ -127,9 +124,7 @@ spec:
       volumes:
         - {name: tmp, emptyDir: {}}
         - {name: secrets, emptyDir: {medium: Memory}}
-        {{- if ne .role "broker" }}
         - {name: given, secret: {secretName: {{ $service }}, defaultMode: 0440}}
-        {{- end }}
         {{- if not .values.storage }}
         - {name: data, emptyDir: {}}
         {{- end }}

@@ -39,6 +39,16 @@ spec:
       enableServiceLinks: false
       restartPolicy: OnFailure
       securityContext: {{- include "cyxcloud.user" . | nindent 8 }}
+      initContainers:
+        - name: secrets
+          image: {{ include "cyxcloud.image" . }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command: [/opt/cyxcloud/deploy/container/secrets, operator]
+          env: [{name: CERTIFICATE_NAME, value: admin}]
+          securityContext: {{- include "cyxcloud.confined" . | nindent 12 }}
+          volumeMounts:
+            - {name: given, mountPath: /run/secrets/cyxcloud, readOnly: true}
+            - {name: secrets, mountPath: /etc/cyxcloud}
       containers:
         - name: topics
           image: {{ include "cyxcloud.image" . }}
@@ -47,9 +57,12 @@ spec:
           env: {{- include "cyxcloud.environment" . | nindent 12 }}
           securityContext: {{- include "cyxcloud.confined" . | nindent 12 }}
           volumeMounts:
+            - {name: secrets, mountPath: /etc/cyxcloud}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: tmp, emptyDir: {}}
+        - {name: secrets, emptyDir: {medium: Memory}}
+        - {name: given, secret: {secretName: {{ .Release.Name }}-operator, defaultMode: 0440}}
 ---
 # Endpoint for S3 clients.
 {{- include "cyxcloud.service" (dict "root" . "role" "gateway" "name" "s3") }}

@@ -51,6 +51,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.Set;
+import org.apache.kafka.common.errors.AuthorizationException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -214,6 +215,14 @@ public final class CyxCloud {
         if (verbose) {
             failure.printStackTrace(err);
             return EXIT_FAILURE;
+        }
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof AuthorizationException) {
+                err.println(
+                        "cyxcloud: the brokers denied access (%s). Commands need a tls.certificate of role operator, and each server one of its own role; an external Kafka needs the matching ACLs."
+                                .formatted(cause.getMessage()));
+                return EXIT_FAILURE;
+            }
         }
         boolean expected =
                 failure instanceof OperatorException || failure instanceof ConfigException;

@@ -13,7 +13,6 @@ import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.perf.s3.StoredObjects;
-import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
@@ -55,8 +54,9 @@ final class BenchCluster implements AutoCloseable {
     private BenchCluster(DevCluster cluster) throws InterruptedException {
         this.cluster = cluster;
         this.config = cluster.configuration(REPAIR).load();
-        this.context = ProcessContext.connect(config, true, _ -> {});
-        this.statusReader = ClusterStatusReader.open(config, COUNT_TIMEOUT);
+        this.context = ProcessContext.connect(cluster.operatorConfig().load(), true, _ -> {});
+        this.statusReader =
+                ClusterStatusReader.open(cluster.operatorConfig().load(), COUNT_TIMEOUT);
     }
 
     /** Starts the cluster in an empty directory and returns once it accepts writes. */
@@ -89,7 +89,7 @@ final class BenchCluster implements AutoCloseable {
     }
 
     KafkaAccess kafka() {
-        return BrokerLink.access(config.kafka());
+        return context.kafka();
     }
 
     ClusterMap map() {
@@ -170,8 +170,8 @@ final class BenchCluster implements AutoCloseable {
                         .execute(
                                 "rebalance",
                                 subcommand,
-                                "--bootstrap",
-                                config.kafka().bootstrapServers());
+                                "--data",
+                                config.dev().dataDir().toString());
         if (exit != 0) {
             throw new IllegalStateException(
                     "rebalance " + subcommand + " exited with code " + exit);

@@ -98,7 +98,7 @@ public final class DevCluster implements AutoCloseable {
         this.config = plan.shared();
         this.report = report;
         this.startup = new StartupWatch(this.config.kafka().waitMax(), report);
-        this.local = new LocalRoles(this.config.metrics(), startup);
+        this.local = new LocalRoles(this.config, startup);
         this.children = new Supervisor(this.config.dev().restart(), report);
         Stream.of(
                         plan.brokers(),
@@ -117,11 +117,11 @@ public final class DevCluster implements AutoCloseable {
         return config.dev().console() ? List.of(plan.console()) : List.of();
     }
 
-    private List<RoleSpec> projections() {
+    private List<RoleSpec> projections() throws IOException {
         return config.dev().projection() ? List.of(plan.projection()) : List.of();
     }
 
-    private List<RoleSpec> notifications() {
+    private List<RoleSpec> notifications() throws IOException {
         return config.notifications().targets().isEmpty()
                 ? List.of()
                 : List.of(plan.notifications());

@@ -93,7 +93,9 @@ final class DevPlan {
                 config.set("broker.voters", voters(), ORIGIN)
                         .set("broker.clusterId", clusterId(), ORIGIN);
             }
-            brokers.add(new RoleSpec(name, RoleKind.BROKER, config));
+            brokers.add(
+                    new RoleSpec(
+                            name, RoleKind.BROKER, withCertificate(config, PeerRole.BROKER, name)));
         }
         return List.copyOf(brokers);
     }
@@ -169,7 +171,6 @@ final class DevPlan {
                 name, RoleKind.REPAIR, withCertificate(base.copy(), PeerRole.REPAIR, name));
     }
 
-    /** Returns the console role, which queries metadata with an operator certificate. */
     RoleSpec console() throws IOException {
         String name = RoleKind.CONSOLE.command();
         ConfigLoader config =
@@ -177,20 +178,25 @@ final class DevPlan {
                         .set("console.host", "127.0.0.1", ORIGIN)
                         .set("console.port", String.valueOf(ports.console()), ORIGIN);
         return new RoleSpec(
-                name, RoleKind.CONSOLE, withCertificate(config, PeerRole.OPERATOR, name));
+                name, RoleKind.CONSOLE, withCertificate(config, PeerRole.CONSOLE, name));
     }
 
     /** Returns the projection role, which uses the configured database or else the embedded one. */
-    RoleSpec projection() {
-        return new RoleSpec(
-                RoleKind.PROJECTION.command(),
-                RoleKind.PROJECTION,
+    RoleSpec projection() throws IOException {
+        String name = RoleKind.PROJECTION.command();
+        ConfigLoader config =
                 base.copy()
-                        .setIfAbsent("projection.jdbcUrl", DevDatabase.jdbcUrl(ports.database())));
+                        .setIfAbsent("projection.jdbcUrl", DevDatabase.jdbcUrl(ports.database()));
+        return new RoleSpec(
+                name, RoleKind.PROJECTION, withCertificate(config, PeerRole.PROJECTION, name));
     }
 
-    RoleSpec notifications() {
-        return new RoleSpec(RoleKind.NOTIFICATIONS.command(), RoleKind.NOTIFICATIONS, base.copy());
+    RoleSpec notifications() throws IOException {
+        String name = RoleKind.NOTIFICATIONS.command();
+        return new RoleSpec(
+                name,
+                RoleKind.NOTIFICATIONS,
+                withCertificate(base.copy(), PeerRole.NOTIFICATIONS, name));
     }
 
     /**

@@ -25,14 +25,20 @@ final class LocalRoles implements AutoCloseable {
     private record Running(RoleKind kind, AutoCloseable role) {}
 
     private final Map<String, Running> running = new LinkedHashMap<>();
-    private final CyxConfig.Metrics metrics;
+    private final CyxConfig shared;
     private final StartupWatch startup;
     private @Nullable ProcessMonitor monitor;
     private @Nullable ProcessContext context;
 
-    LocalRoles(CyxConfig.Metrics metrics, StartupWatch startup) {
+    /**
+     * Creates an empty set of roles.
+     *
+     * @param shared configures the Kafka clients that the roles share; its certificate must have
+     *     the permissions of them all
+     */
+    LocalRoles(CyxConfig shared, StartupWatch startup) {
         this.startup = startup;
-        this.metrics = metrics;
+        this.shared = shared;
     }
 
     /** Registers roles that will be started. The process is not ready until they have started. */
@@ -46,7 +52,7 @@ final class LocalRoles implements AutoCloseable {
     /** Starts a role and returns once it is running. */
     void start(RoleSpec spec) throws Exception {
         CyxConfig config = spec.config().load();
-        AutoCloseable role = spec.kind().start(config, context(config));
+        AutoCloseable role = spec.kind().start(config, context());
         synchronized (this) {
             running.put(spec.name(), new Running(spec.kind(), role));
         }
@@ -84,16 +90,16 @@ final class LocalRoles implements AutoCloseable {
         }
     }
 
-    private synchronized ProcessContext context(CyxConfig config) throws InterruptedException {
+    private synchronized ProcessContext context() throws InterruptedException {
         if (context == null) {
-            context = ProcessContext.connect(config, true, LOG::error, monitor(), startup);
+            context = ProcessContext.connect(shared, true, LOG::error, monitor(), startup);
         }
         return context;
     }
 
     private synchronized ProcessMonitor monitor() {
         if (monitor == null) {
-            monitor = ProcessMonitor.serve(metrics, "dev", METRICS_PORT);
+            monitor = ProcessMonitor.serve(shared.metrics(), "dev", METRICS_PORT);
         }
         return monitor;
     }

@@ -20,7 +20,6 @@ import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.PlacementSection;
 import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.process.DirectoryTree;
-import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.tools.salvage.DirectoryTarget;
 import io.cyxcloud.tools.salvage.Salvage;
 import io.cyxcloud.tools.salvage.Salvage.Selection;
@@ -230,7 +229,7 @@ public final class DisasterDrill {
     }
 
     private static CyxConfig config(DevCluster cluster) {
-        return cluster.configuration(RoleKind.GATEWAY.command()).load();
+        return cluster.operatorConfig().load();
     }
 
     private static S3Bucket bucket(DevCluster cluster) {

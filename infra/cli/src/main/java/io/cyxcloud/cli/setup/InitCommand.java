@@ -57,9 +57,7 @@ public final class InitCommand implements Callable<Integer> {
             paramLabel = "ROLE:NAME",
             converter = IdentityConverter.class,
             description =
-                    "Processes to issue certificates for. ROLE is node, gateway, placement, repair"
-                            + " or operator (the console and CLI commands that query metadata). NAME is"
-                            + " the host name; for a node it is also the node.id.")
+                    "Processes to issue certificates for. ROLE is the command that the process runs, such as broker, node or gateway, or operator for CLI commands. NAME is the host name; for a node it is also the node.id.")
     List<PeerIdentity> identities;
 
     /** Parses an identity such as {@code node:dc1-n1}. */

@@ -25,7 +25,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Manages the cluster's certificate authority and certificates. */
-@Command(name = "pki", description = "Create a CA; issue, renew and revoke certificates.")
+@Command(
+        name = "pki",
+        description = "Create a CA; issue, renew and revoke certificates.",
+        subcommands = AnalystCommand.class)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class PkiCommand {
     @Spec CommandSpec spec;
@@ -201,7 +204,7 @@ public final class PkiCommand {
         return spec.commandLine().getOut();
     }
 
-    private static PeerIdentity identityOf(PeerRole role, String name) {
+    static PeerIdentity identityOf(PeerRole role, String name) {
         try {
             return new PeerIdentity(role, name);
         } catch (IllegalArgumentException e) {

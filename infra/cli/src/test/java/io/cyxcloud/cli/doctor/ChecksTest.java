@@ -107,7 +107,10 @@ class ChecksTest {
     @Test
     void unreachableBrokerIsTheOnlyDiagnosis() throws Exception {
         CyxConfig config =
-                new ConfigLoader().set("kafka.bootstrapServers", "127.0.0.1:1", "test").load();
+                new ConfigLoader()
+                        .set("kafka.bootstrapServers", "127.0.0.1:1", "test")
+                        .set("kafka.properties", "security.protocol=PLAINTEXT", "test")
+                        .load();
         assertThat(new BrokerChecks(config.kafka()).run())
                 .singleElement()
                 .satisfies(one -> assertThat(one.grade()).isEqualTo(Grade.PROBLEM))

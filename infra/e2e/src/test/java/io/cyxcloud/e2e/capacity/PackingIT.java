@@ -16,7 +16,6 @@ import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.client.RemoteMetadata;
-import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
@@ -97,7 +96,7 @@ class PackingIT {
         cluster.awaitHealthy(14);
         running.addAll(cluster.nodeNames());
         CyxConfig gateway = cluster.roles().configuration("gateway").load();
-        log = new EventLog(BrokerLink.access(gateway.kafka()), "it", EventLog.Limits.LOW_LATENCY);
+        log = new EventLog(cluster.kafka(), "it", EventLog.Limits.LOW_LATENCY);
         int port = cluster.roles().ports().placements().getFirst();
         metadata =
                 RemoteMetadata.connect(

@@ -119,20 +119,25 @@ class HelmChartTest {
         Manifests manifests = Manifests.parse(release().set("relay.replicas", 1).call());
         for (String set : manifests.named("StatefulSet")) {
             JsonNode pod = manifests.get("StatefulSet", set).at("/spec/template/spec");
-            if (set.equals("cyx-broker")) {
-                continue;
-            }
             String secret = secretOf(pod);
             String holder = pod.at("/initContainers/0/command/1").asText();
             int replicas = manifests.get("StatefulSet", set).at("/spec/replicas").asInt();
             TreeSet<String> has = new TreeSet<>();
             secrets.get("Secret", secret).get("data").fieldNames().forEachRemaining(has::add);
             assertThat(has).as(secret).contains("ca.crt").doesNotContain("ca.key");
-            for (int i = 0; i < replicas; i++) {
+            int first = manifests.get("StatefulSet", set).at("/spec/ordinals/start").asInt(0);
+            for (int i = first; i < first + replicas; i++) {
                 String name = "%s-%s-%d".formatted(holder, set, i);
                 assertThat(has).as(secret).containsAll(List.of(name + ".crt", name + ".key"));
             }
         }
+        JsonNode job = manifests.get("Job", manifests.named("Job").getFirst());
+        assertThat(
+                        secrets.get("Secret", secretOf(job.at("/spec/template/spec")))
+                                .get("data")
+                                .fieldNames())
+                .toIterable()
+                .containsExactly("ca.crt", "operator-admin.crt", "operator-admin.key");
         assertThat(SecretsScript.mount(directory, secrets.get("Secret", "cyx-gateway"), "gateway"))
                 .containsExactly(
                         "credentials",

@@ -121,6 +121,11 @@ class ReferencePagesTest {
     }
 
     @Test
+    void logPermissions() throws IOException {
+        assertCurrent("log-permissions.md", LogPermissionsPage.render());
+    }
+
+    @Test
     void s3Operations() throws IOException {
         assertCurrent("s3-operations.md", S3OperationsPage.render());
     }

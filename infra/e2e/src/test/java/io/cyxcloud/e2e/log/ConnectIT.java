@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
@@ -28,21 +29,28 @@ import org.junit.jupiter.api.io.TempDir;
 class ConnectIT {
     private static final Path EXAMPLES = Path.of("../dist/deploy", "analytics");
     private static final Path PROJECT = Path.of("../..").toAbsolutePath().normalize();
+    private static final String ANALYST_FILE = "/etc/kafka/analyst.properties";
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir private Path directory;
     private final String brokers;
+    private final Path data;
 
     ConnectIT(TestCluster cluster) {
         this.brokers = cluster.roles().ports().bootstrapServers();
+        this.data = cluster.directory();
     }
 
     @Test
     void writesPlacementsAsJson(TestBucketClient objects) throws IOException {
         objects.put("placed", 100_000);
         Path written = directory.resolve("placements.json");
+        String credentials =
+                Commands.output("pki", "analyst", "connect", "--format=java", "--data=" + data);
+        Path analyst = Files.writeString(directory.resolve("analyst.properties"), credentials);
         Process worker =
                 start(
+                        analyst,
                         example(
                                 "connect-worker.properties",
                                 Map.of(
@@ -121,7 +129,9 @@ class ConnectIT {
     }
 
     /** Starts the worker without any CyxCloud classes on its class path. */
-    private Process start(Path worker, Path sink) throws IOException {
+    private Process start(Path analyst, Path worker, Path sink) throws IOException {
+        Files.writeString(
+                worker, Files.readString(worker).replace(ANALYST_FILE, analyst.toString()));
         List<String> libraries =
                 classPath().filter(path -> !path.startsWith(PROJECT)).map(Path::toString).toList();
         return new ProcessBuilder(

@@ -6,6 +6,7 @@ import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.cli.dev.DevDatabase;
 import io.cyxcloud.cli.dev.DevPorts;
 import io.cyxcloud.e2e.support.GatewayMetricsProbe;
+import io.cyxcloud.testkit.cluster.Commands;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -72,13 +73,16 @@ final class ProjectionScenario {
 
     /** Runs the example consumer as its header comment describes. */
     void runExampleConsumer() throws Exception {
+        String credentials =
+                Commands.output("pki", "analyst", "example", "--format=java", "--data=" + data);
+        Path analyst = Files.writeString(data.resolve("analyst.properties"), credentials);
         Process consumer =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "-cp",
                                 System.getProperty("java.class.path"),
                                 EXAMPLES.resolve("Placements.java").toString(),
-                                ports.bootstrapServers())
+                                analyst.toString())
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();
         String printed =

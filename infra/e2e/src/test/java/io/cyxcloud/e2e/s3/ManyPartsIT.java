@@ -24,7 +24,6 @@ import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.client.RemoteMetadata;
-import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
@@ -116,7 +115,7 @@ class ManyPartsIT {
                         .toList();
         assertThat(parts).hasSize(COUNT);
         EventTail<ObjectEvent> events =
-                new EventTail<>(BrokerLink.access(gateway.kafka()), Topics.OBJECT_EVENTS, From.NOW);
+                new EventTail<>(cluster.kafka(), Topics.OBJECT_EVENTS, From.NOW);
         try {
             String etag =
                     s3.completeMultipartUpload(b ->
@@ -160,11 +159,7 @@ class ManyPartsIT {
                 new QueryEndpoint(
                         gateway.placement().host(),
                         cluster.roles().ports().placements().getFirst());
-        try (EventLog log =
-                        new EventLog(
-                                BrokerLink.access(gateway.kafka()),
-                                "it",
-                                EventLog.Limits.LOW_LATENCY);
+        try (EventLog log = new EventLog(cluster.kafka(), "it", EventLog.Limits.LOW_LATENCY);
                 ExecutorService senders = Executors.newFixedThreadPool(CONCURRENCY)) {
             Metadata metadata = RemoteMetadata.connect(List.of(endpoint), tls, log, CALL_TIMEOUT);
             BucketId id = metadata.bucket(BUCKET).orElseThrow().bucket();

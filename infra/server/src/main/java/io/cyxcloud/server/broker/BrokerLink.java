@@ -46,6 +46,7 @@ public final class BrokerLink implements AutoCloseable {
     public BrokerLink(CyxConfig.Kafka config, StartupWatch startup) {
         this.config = config;
         this.startup = startup;
+        BrokerSecurity.requireFiles(config);
         this.admin =
                 Admin.create(
                         access(config)
@@ -65,7 +66,9 @@ public final class BrokerLink implements AutoCloseable {
 
     /** Waits up to {@code kafka.waitMax} for a broker to respond. */
     public void awaitBroker() throws InterruptedException {
-        await("no broker responds at " + config.bootstrapServers(), () -> names() != null);
+        await(
+                "no broker responds at " + config.bootstrapServers() + BrokerSecurity.hint(config),
+                () -> names() != null);
     }
 
     /** Waits until {@code count} brokers are registered, up to {@code kafka.waitMax} for each. */
@@ -76,6 +79,7 @@ public final class BrokerLink implements AutoCloseable {
                 registered = brokers();
             } catch (ExecutionException | TimeoutException e) {
                 LOG.debug("the brokers cannot be listed", e);
+                BrokerSecurity.requireCompatible(config, e);
             }
             return registered >= count
                     ? Optional.empty()
@@ -210,6 +214,7 @@ public final class BrokerLink implements AutoCloseable {
                 }
             } catch (ExecutionException | TimeoutException e) {
                 LOG.debug("{}", waitingMessage, e);
+                BrokerSecurity.requireCompatible(config, e);
             }
             return Optional.of(waitingMessage);
         });

@@ -2,12 +2,17 @@ package io.cyxcloud.server.broker;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.server.access.ClusterTls;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -51,8 +56,12 @@ public final class BrokerServer implements AutoCloseable {
         this.reserve = reserve;
     }
 
-    /** Starts the broker and returns once it accepts clients. */
-    public static BrokerServer start(CyxConfig.Broker config) {
+    /**
+     * Starts the broker and returns once it accepts clients. All listeners require mutual TLS.
+     *
+     * @param tls a certificate with the broker role
+     */
+    public static BrokerServer start(CyxConfig.Broker config, TlsFiles tls) {
         Path directory = config.dataDir().toAbsolutePath();
         BrokerReserve reserve;
         try {
@@ -72,10 +81,11 @@ public final class BrokerServer implements AutoCloseable {
             throw new OperatorException(
                     "cannot write to the broker directory " + directory + ": " + e, e);
         }
+        Properties properties = properties(config, directory);
+        properties.putAll(security(tls));
         RequestHistograms.register();
         KafkaRaftServer server =
-                new KafkaRaftServer(
-                        KafkaConfig.fromProps(properties(config, directory), false), Time.SYSTEM);
+                new KafkaRaftServer(KafkaConfig.fromProps(properties, false), Time.SYSTEM);
         server.startup();
         LOG.info("broker listens on {}:{}", config.host(), config.port());
         reserve.start();
@@ -133,6 +143,23 @@ public final class BrokerServer implements AutoCloseable {
         LOG.info("formatted {} as cluster {}", directory, formatter.clusterId());
     }
 
+    private static Map<String, String> security(TlsFiles tls) {
+        Map<String, String> security = ClusterTls.brokerProperties(tls);
+        String problem;
+        try {
+            PeerIdentity own = ClusterTls.server(security).identity();
+            if (own.role() == PeerRole.BROKER) {
+                return security;
+            }
+            problem = tls.certificate() + " is for " + own;
+        } catch (UncheckedIOException e) {
+            problem = BrokerSecurity.reason(e);
+        }
+        throw new OperatorException(
+                "the broker needs its own certificate, but %s: set tls.* to files from 'cyxcloud pki issue --role broker'"
+                        .formatted(problem));
+    }
+
     private static Properties properties(CyxConfig.Broker config, Path directory) {
         String controller = config.host() + ":" + config.controllerPort();
         int brokers = Math.max(1, config.voters().size());
@@ -159,7 +186,7 @@ public final class BrokerServer implements AutoCloseable {
                                                 controller)),
                         Map.entry(
                                 "listener.security.protocol.map",
-                                "CLIENT:PLAINTEXT," + CONTROLLER_LISTENER + ":PLAINTEXT"),
+                                "CLIENT:SSL," + CONTROLLER_LISTENER + ":SSL"),
                         Map.entry("inter.broker.listener.name", "CLIENT"),
                         Map.entry("log.dirs", directory.toString()),
                         Map.entry(

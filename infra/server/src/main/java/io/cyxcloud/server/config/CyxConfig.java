@@ -1,6 +1,8 @@
 package io.cyxcloud.server.config;
 
 import io.cyxcloud.events.topic.TopicPrefix;
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.server.access.ClusterTls;
 import io.cyxcloud.shardstore.client.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +36,10 @@ public record CyxConfig(
                 Metrics metrics,
         @Doc("OpenTelemetry request tracing") Traces traces,
         @Doc("development cluster that `cyxcloud dev` runs") Dev dev) {
+    /** Kafka clients use this process's certificate, unless a security protocol is configured. */
+    public CyxConfig {
+        kafka = kafka.withProperties(ClusterTls.clientProperties(kafka.properties(), tls.files()));
+    }
 
     /** Connection and topic settings for Kafka. */
     public record Kafka(
@@ -69,8 +75,22 @@ public record CyxConfig(
                                     + " 0: a 32nd of the disk, between 32MiB and 512MiB")
                     @Default("0")
                     ByteSize diskFreeMin,
-            @Doc("additional Kafka client properties, such as security.protocol") @Default("")
+            @Doc(
+                            "additional Kafka client properties. Clients use mutual TLS with the tls section's files, unless this sets security.protocol for an external Kafka")
+                    @Default("")
                     Map<String, String> properties) {
+        private Kafka withProperties(Map<String, String> all) {
+            return new Kafka(
+                    bootstrapServers,
+                    topicPrefix,
+                    replicationFactor,
+                    objectPartitions,
+                    chunkPartitions,
+                    waitMax,
+                    diskFreeMin,
+                    all);
+        }
+
         public Kafka {
             try {
                 TopicPrefix.validate(topicPrefix);
@@ -457,7 +477,12 @@ public record CyxConfig(
             @Doc("this process's certificate") @Default("data/pki/process.crt") Path certificate,
             @Doc("this process's private key, PKCS#8, mode 600") @Default("data/pki/process.key")
                     Path key,
-            @Doc("certificate of the cluster's CA") @Default("data/pki/ca.crt") Path authority) {}
+            @Doc("certificate of the cluster's CA") @Default("data/pki/ca.crt") Path authority) {
+        /** Returns the paths, without checking that the files exist. */
+        public TlsFiles files() {
+            return new TlsFiles(certificate, key, authority);
+        }
+    }
 
     /** Settings of the server for {@code /metrics}, {@code /healthz} and {@code /readyz}. */
     public record Metrics(

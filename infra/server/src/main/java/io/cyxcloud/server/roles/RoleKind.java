@@ -94,7 +94,7 @@ public enum RoleKind {
         StartupWatch startup = new StartupWatch(config.kafka().waitMax(), LOG::info);
         if (this == BROKER) {
             try (var _ = startup.reportRecovery(command())) {
-                return BrokerServer.start(config.broker());
+                return BrokerServer.start(config.broker(), config.tls().files());
             }
         }
         CloseableStack parts = new CloseableStack();

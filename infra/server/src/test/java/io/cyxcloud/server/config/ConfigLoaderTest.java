@@ -24,7 +24,7 @@ class ConfigLoaderTest {
         assertThat(config.gateway().port()).isEqualTo(9000);
         assertThat(config.ingest().chunkSize()).isEqualTo(new ByteSize(0));
         assertThat(config.kafka().waitMax()).isEqualTo(Duration.ofMinutes(5));
-        assertThat(config.kafka().properties()).isEmpty();
+        assertThat(config.kafka().properties()).containsEntry("security.protocol", "SSL");
     }
 
     @Test

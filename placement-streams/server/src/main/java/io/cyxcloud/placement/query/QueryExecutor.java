@@ -3,11 +3,13 @@ package io.cyxcloud.placement.query;
 import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataQuery.FindChunks;
+import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
 import io.cyxcloud.events.query.MetadataQuery.FindOwners;
 import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
 import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.placement.api.MetadataRoute;
+import io.cyxcloud.placement.protocol.QueryPeer;
 import io.cyxcloud.placement.protocol.QueryProtocol;
 import io.cyxcloud.placement.protocol.WakeupBatch;
 import java.time.Duration;
@@ -77,12 +79,21 @@ final class QueryExecutor {
      * @param staleOk whether a stale response is acceptable
      * @param out receives the encoded response exactly once, on any thread
      */
-    void submit(byte[] encoded, boolean staleOk, Duration timeout, Consumer<byte[]> out) {
+    void submit(
+            QueryPeer peer,
+            byte[] encoded,
+            boolean staleOk,
+            Duration timeout,
+            Consumer<byte[]> out) {
         MetadataQuery query;
         try {
             query = QueryProtocol.QUERY.decode(encoded);
         } catch (UnreadableRecordException | IllegalArgumentException e) {
             out.accept(encoded(new InvalidQueryResponse(String.valueOf(e.getMessage()))));
+            return;
+        }
+        if (!isPermitted(peer, query)) {
+            out.accept(encoded(new InvalidQueryResponse("a node may query only its own shards")));
             return;
         }
         Semaphore permitSource = acquirePermit(query);
@@ -107,6 +118,14 @@ final class QueryExecutor {
     /** Stops accepting queries. Queries in flight run to completion. */
     void close() {
         threads.shutdown();
+    }
+
+    /** A node cannot read the object and identity topics, so it must not read their rows either. */
+    private static boolean isPermitted(QueryPeer peer, MetadataQuery query) {
+        return !peer.role().equals("node")
+                || query instanceof FindOwners
+                || (query instanceof FindHeldShards held
+                        && held.node().value().equals(peer.name()));
     }
 
     /** Acquires a permit and returns its semaphore, or null if none is available. */

@@ -138,6 +138,7 @@ public final class QueryServer implements AutoCloseable {
 
     /** Serves a stream of framed queries until the client ends it. */
     private void serveStream(HttpServerRequest request) {
+        QueryPeer peer = QueryPeer.of(request.connection()).orElseThrow();
         Context context = vertx.getOrCreateContext();
         HttpServerResponse response = request.response();
         FrameWriter writer =
@@ -156,6 +157,7 @@ public final class QueryServer implements AutoCloseable {
                                         header.trace(),
                                         () ->
                                                 executor.submit(
+                                                        peer,
                                                         query,
                                                         header.staleOk(),
                                                         deadline(header.timeoutMs()),
@@ -189,6 +191,7 @@ public final class QueryServer implements AutoCloseable {
     }
 
     private void serveSingleQuery(HttpServerRequest request) {
+        QueryPeer peer = QueryPeer.of(request.connection()).orElseThrow();
         Context context = vertx.getOrCreateContext();
         Buffer body = Buffer.buffer();
         request.handler(part -> {
@@ -218,6 +221,7 @@ public final class QueryServer implements AutoCloseable {
                     TraceContext.parse(request.getHeader(QueryProtocol.TRACE_HEADER)),
                     () ->
                             executor.submit(
+                                    peer,
                                     body.getBytes(),
                                     staleOk,
                                     timeout,

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataQuery.FindBucket;
+import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
 import io.cyxcloud.events.query.MetadataQuery.FindOwners;
+import io.cyxcloud.events.query.MetadataQuery.FindUsers;
 import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.query.MetadataResponse.BucketResponse;
 import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
@@ -13,7 +15,9 @@ import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
 import io.cyxcloud.events.query.MetadataResponse.OwnersResponse;
 import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.query.MetadataTable;
+import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.placement.api.MetadataRoute;
+import io.cyxcloud.placement.protocol.QueryPeer;
 import io.cyxcloud.placement.protocol.QueryProtocol;
 import io.cyxcloud.placement.protocol.WakeupBatch;
 import java.time.Duration;
@@ -80,8 +84,14 @@ class QueryExecutorTest {
     }
 
     private CompletableFuture<MetadataResponse> submit(MetadataQuery query, Duration timeout) {
+        return submit(new QueryPeer("gateway", "g1"), query, timeout);
+    }
+
+    private CompletableFuture<MetadataResponse> submit(
+            QueryPeer peer, MetadataQuery query, Duration timeout) {
         CompletableFuture<MetadataResponse> response = new CompletableFuture<>();
         executor.submit(
+                peer,
                 QueryProtocol.QUERY.encode(query),
                 false,
                 timeout,
@@ -95,6 +105,22 @@ class QueryExecutorTest {
             found.add(submit(new FindBucket("b" + i), LONG));
         }
         return found;
+    }
+
+    @Test
+    void aNodeMayQueryOnlyItsOwnShards() {
+        QueryPeer node = new QueryPeer("node", "n1");
+        assertThat(submit(node, new FindHeldShards(0, new NodeId("n1"), null, 1), LONG).join())
+                .isEqualTo(new NotOwnerResponse(0));
+        assertThat(submit(node, new FindOwners(MetadataTable.CHUNKS), LONG).join())
+                .isInstanceOf(OwnersResponse.class);
+        for (MetadataQuery other :
+                List.of(
+                        new FindHeldShards(0, new NodeId("n2"), null, 1),
+                        new FindBucket("b"),
+                        new FindUsers())) {
+            assertThat(submit(node, other, LONG).join()).isInstanceOf(InvalidQueryResponse.class);
+        }
     }
 
     @Test

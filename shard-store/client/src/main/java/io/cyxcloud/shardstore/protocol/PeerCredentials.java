@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +39,9 @@ public final class PeerCredentials {
 
     private enum Side {
         SERVER,
-        CLIENT
+        CLIENT,
+        BROKER,
+        BROKER_CLIENT
     }
 
     private record Loaded(TlsSnapshot snapshot, SslContext tcp, @Nullable QuicSslContext quic) {}
@@ -73,9 +76,27 @@ public final class PeerCredentials {
         return new PeerCredentials(files, Side.CLIENT, _ -> {});
     }
 
+    /** Loads a broker's server credentials, for TCP only. Throws IOException as above. */
+    public static PeerCredentials broker(TlsFiles files) throws IOException {
+        return new PeerCredentials(files, Side.BROKER, _ -> {});
+    }
+
+    /**
+     * Loads client credentials that accept only brokers as servers, for TCP only. Throws
+     * IOException if a file is unusable.
+     */
+    public static PeerCredentials brokerClient(TlsFiles files) throws IOException {
+        return new PeerCredentials(files, Side.BROKER_CLIENT, _ -> {});
+    }
+
     /** Returns whether the native QUIC library is available. */
     public static boolean isQuicAvailable() {
         return Quic.isAvailable();
+    }
+
+    /** Returns a TLS engine for a TCP connection outside Netty. */
+    public SSLEngine newEngine(ByteBufAllocator alloc) {
+        return current().tcp().newEngine(alloc);
     }
 
     /** Returns a TLS handler for a TCP connection. */
@@ -152,6 +173,10 @@ public final class PeerCredentials {
             case CLIENT ->
                     new Loaded(
                             snapshot, PeerTls.client(snapshot, trust), quicClient(snapshot, trust));
+            case BROKER -> new Loaded(snapshot, PeerTls.server(snapshot, trust), null);
+            case BROKER_CLIENT ->
+                    new Loaded(
+                            snapshot, PeerTls.client(snapshot, trust.only(PeerRole.BROKER)), null);
         };
     }
 

@@ -13,6 +13,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Trusts certificates that the cluster CA has issued and not revoked, according to one snapshot of
@@ -22,12 +23,17 @@ final class PeerTrust extends X509ExtendedTrustManager {
     private final X509TrustManager chains;
     private final TlsSnapshot files;
     private final Consumer<PeerRejection> rejections;
+    private final @Nullable PeerRole requiredRole;
 
     private PeerTrust(
-            X509TrustManager chains, TlsSnapshot files, Consumer<PeerRejection> rejections) {
+            X509TrustManager chains,
+            TlsSnapshot files,
+            Consumer<PeerRejection> rejections,
+            @Nullable PeerRole requiredRole) {
         this.chains = chains;
         this.files = files;
         this.rejections = rejections;
+        this.requiredRole = requiredRole;
     }
 
     /**
@@ -44,13 +50,32 @@ final class PeerTrust extends X509ExtendedTrustManager {
             factory.init(store);
             for (TrustManager each : factory.getTrustManagers()) {
                 if (each instanceof X509TrustManager chains) {
-                    return new PeerTrust(chains, files, rejections);
+                    return new PeerTrust(chains, files, rejections, null);
                 }
             }
             throw new IOException("no X.509 trust manager");
         } catch (GeneralSecurityException e) {
             throw new IOException(
                     "cannot load the CA certificate as a trust anchor: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns a trust manager that also rejects every peer with another role. */
+    PeerTrust only(PeerRole role) {
+        return new PeerTrust(chains, files, rejections, role);
+    }
+
+    private void checkRole(X509Certificate certificate) throws CertificateException {
+        if (requiredRole == null) {
+            return;
+        }
+        try {
+            PeerIdentity peer = PeerIdentity.of(certificate);
+            if (peer.role() != requiredRole) {
+                throw new CertificateException(peer + " is not a " + requiredRole.text());
+            }
+        } catch (ShardException e) {
+            throw new CertificateException(e.getMessage(), e);
         }
     }
 
@@ -69,6 +94,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
                                         chain[0].getSerialNumber(),
                                         chain[0].getSubjectX500Principal()));
             }
+            checkRole(chain[0]);
         } catch (CertificateException e) {
             rejections.accept(PeerRejection.of(e));
             throw e;

@@ -19,6 +19,6 @@ public final class TlsSection {
                         file + " cannot be read; create certificates with 'cyxcloud pki issue'");
             }
         }
-        return new TlsFiles(config.certificate(), config.key(), config.authority());
+        return config.files();
     }
 }

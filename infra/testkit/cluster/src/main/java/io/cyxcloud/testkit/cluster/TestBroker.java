@@ -2,15 +2,20 @@ package io.cyxcloud.testkit.cluster;
 
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.process.ChildProcess;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -41,6 +46,7 @@ public final class TestBroker implements AutoCloseable {
                         .set("kafka.replicationFactor", "1", "test");
         settings.set(
                 "kafka.bootstrapServers", "127.0.0.1:" + settings.load().broker().port(), "test");
+        settings.tls(issue(directory, PeerRole.OPERATOR, "test"), "test");
         TestBroker broker = new TestBroker(directory, settings);
         Files.writeString(broker.clientConfigFile(), settings.toYaml());
         try (BrokerLink link = new BrokerLink(broker.kafka())) {
@@ -68,6 +74,11 @@ public final class TestBroker implements AutoCloseable {
     /** Returns the same configuration with a wait limit of one second. */
     public CyxConfig.Kafka kafkaWithShortWait() {
         return settings.copy().set("kafka.waitMax", "1s", "test").load().kafka();
+    }
+
+    /** Returns the directory of the CA that the broker trusts. */
+    public Path pki() {
+        return directory.resolve("pki");
     }
 
     public ChildProcess process() {
@@ -109,8 +120,14 @@ public final class TestBroker implements AutoCloseable {
         process.close();
     }
 
+    private static TlsFiles issue(Path directory, PeerRole role, String name) throws IOException {
+        return CertificateAuthority.openOrCreate(directory.resolve("pki"), Clock.systemUTC())
+                .issueIfAbsent(new PeerIdentity(role, name), List.of());
+    }
+
     private ChildProcess launch() throws IOException {
-        Path file = Files.writeString(directory.resolve("broker.yaml"), settings.toYaml());
+        ConfigLoader own = settings.copy().tls(issue(directory, PeerRole.BROKER, "broker"), "test");
+        Path file = Files.writeString(directory.resolve("broker.yaml"), own.toYaml());
         return ChildProcess.start(
                 new ChildProcess.Spec(
                         "broker",

@@ -1,0 +1,118 @@
+package io.cyxcloud.cli.setup;
+
+import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.events.topic.TopicPrefix;
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.server.access.ClusterTls;
+import io.cyxcloud.server.access.LogPermissions;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.pki.CertificateAuthority;
+import io.cyxcloud.server.pki.PemFiles;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Issues read-only credentials for the log, and prints a client configuration that uses them. */
+@Command(
+        name = "analyst",
+        description = "Issue read-only credentials for the log and print a client configuration.",
+        footer = {
+            "Example:",
+            "  cyxcloud pki analyst alice > alice.conf",
+            "  kcat -F alice.conf -L"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class AnalystCommand implements Callable<Integer> {
+    /** The dialect of the client configuration. */
+    enum Format {
+        KCAT,
+        JAVA
+    }
+
+    @Spec private CommandSpec spec;
+
+    @Parameters(paramLabel = "NAME", description = "Name of the person or tool.")
+    private String name;
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            defaultValue = "kcat",
+            description = "kcat (the default; also for other librdkafka clients) or java.")
+    private Format format;
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "CA directory (default: pki in --data).")
+    private @Nullable Path dir;
+
+    @Mixin private BrokerOptions broker = new BrokerOptions();
+
+    @Override
+    public Integer call() throws IOException {
+        PeerIdentity analyst = PkiCommand.identityOf(PeerRole.ANALYST, name);
+        CyxConfig.Kafka kafka = broker.load("pki").kafka();
+        if (!ClusterTls.isUsedBy(kafka.properties())) {
+            throw new OperatorException(
+                    "kafka.properties sets security.protocol, so the brokers do not use this CA:"
+                            + " get credentials from the administrator of that Kafka");
+        }
+        Path pki = (dir == null ? broker.data().resolve("pki") : dir).toAbsolutePath().normalize();
+        TlsFiles files =
+                CertificateAuthority.open(pki, Clock.systemUTC()).issue(analyst, List.of());
+        PrintWriter out = spec.commandLine().getOut();
+        out.printf(
+                """
+                # Read-only access to the event log for %s
+                bootstrap.servers=%s
+                group.id=%s
+                isolation.level=read_committed
+                security.protocol=SSL
+                ssl.endpoint.identification.algorithm=https
+                """,
+                analyst,
+                kafka.bootstrapServers(),
+                TopicPrefix.add(LogPermissions.ANALYST_GROUP + name));
+        out.print(format == Format.KCAT ? librdkafka(files) : java(files));
+        out.flush();
+        return 0;
+    }
+
+    private static String librdkafka(TlsFiles files) {
+        return """
+        ssl.ca.location=%s
+        ssl.certificate.location=%s
+        ssl.key.location=%s
+        """
+                .formatted(files.authority(), files.certificate(), files.key());
+    }
+
+    /** Writes the key and the certificate into one file, which Kafka's Java client requires. */
+    private String java(TlsFiles files) throws IOException {
+        Path keyStore = files.key().resolveSibling("analyst-" + name + ".pem");
+        PemFiles.writePrivate(
+                keyStore, Files.readString(files.key()) + Files.readString(files.certificate()));
+        return """
+        ssl.truststore.type=PEM
+        ssl.truststore.location=%s
+        ssl.keystore.type=PEM
+        ssl.keystore.location=%s
+        """
+                .formatted(files.authority(), keyStore);
+    }
+}
