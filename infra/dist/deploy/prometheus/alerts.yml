@@ -49,6 +49,24 @@ groups:
           summary: "The cluster has an active alert of kind {{ $labels.kind }}"
           runbook: >-
             `./cyxcloud status` describes the condition and names the command that resolves it.
+      - alert: CyxCloudLogBackupBehind
+        expr: max(cyxcloud_log_recovery_point_age_seconds) > 600 or max(cyxcloud_log_backup_failing) > 0
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The event log is not being backed up or checkpointed"
+          runbook: >-
+            `./cyxcloud log status` shows the failure. Until it ends, the log grows, and losing all brokers loses the
+            changes since the recovery point. The usual causes are too few nodes and a missing key file.
+      - alert: CyxCloudLogTooLarge
+        expr: max(cyxcloud_log_bytes / cyxcloud_log_bytes_max) > 1.5
+        for: 30m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The event log is at {{ $value | humanizePercentage }} of log.retentionSize"
+          runbook: >-
+            Check that a repair process runs, because its unread events are not truncated. Then run
+            `./cyxcloud log checkpoint --truncate`.
       - alert: CyxCloudNotWatched
         expr: absent(cyxcloud_cluster_state)
         for: 5m

@@ -126,9 +126,18 @@ public final class EventLog implements AutoCloseable {
     /** Appends a record to the given partition. */
     public <T> CompletableFuture<LogPosition> append(
             Topic<T> topic, int partition, byte[] key, T value) {
+        return send(topic, partition, key, codec(topic).encode(value));
+    }
+
+    /** Appends a record that every consumer skips. */
+    public CompletableFuture<LogPosition> appendPadding(Topic<?> topic, int partition) {
+        return send(topic, partition, new byte[0], new byte[0]);
+    }
+
+    private CompletableFuture<LogPosition> send(
+            Topic<?> topic, int partition, byte[] key, byte[] bytes) {
         CompletableFuture<LogPosition> done = new CompletableFuture<>();
         try {
-            byte[] bytes = codec(topic).encode(value);
             var record =
                     new ProducerRecord<>(
                             topic.name(),

@@ -31,7 +31,7 @@ import org.apache.kafka.streams.state.Stores;
  * All three topics have the same number of partitions and are keyed by stream id.
  */
 public final class RepairTopology {
-    static final String REPAIR_STORE = "repairs";
+    public static final String REPAIR_STORE = "repairs";
 
     private static final StreamPartitioner<byte[], byte[]> BY_STREAM =
             (topic, key, value, count) -> Optional.of(Set.of(RecordKeys.partition(key, count)));

@@ -3,12 +3,12 @@ package io.cyxcloud.cli.log;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogUnavailableException;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.backup.BackupStore;
 import io.cyxcloud.server.backup.LogExport;
 import io.cyxcloud.server.backup.ManifestChain;
 import io.cyxcloud.server.backup.core.StepManifest;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.tools.archive.ArchiveLocation;
 import io.cyxcloud.tools.archive.LogImport;
 import java.io.IOException;
@@ -26,8 +26,8 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "log",
-        description = "Export and import the event log, or reconcile it after a loss.",
-        subcommands = ReconcileCommand.class)
+        description = "Checkpoint, export, import and recover the event log.",
+        subcommands = {CheckpointCommand.class, LogStatusCommand.class, ReconcileCommand.class})
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class LogCommand {
     private static final long MS = 1_000;

@@ -51,6 +51,7 @@ final class StatusReport {
                         status.repairs().size(),
                         status.rebuiltInMinute(),
                         status.failedInMinute()));
+        line(out, "log", CheckpointReport.summary(status.log(), status.atMs()));
         line(
                 out,
                 "rates",

@@ -2,6 +2,7 @@ package io.cyxcloud.cli.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeHealth;
@@ -40,6 +41,7 @@ class StatusReportTest {
                         0,
                         0,
                         new LogRates(0, 0),
+                        CheckpointStatus.NONE,
                         List.of());
         assertThat(StatusReport.text(status)).contains("and 3 more that are not healthy");
     }

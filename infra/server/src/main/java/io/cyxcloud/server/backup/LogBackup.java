@@ -112,6 +112,13 @@ public final class LogBackup {
         return new BackupFile(name, ManifestChain.digest(content), content.length, entryCount);
     }
 
+    /** Deletes the data files of a checkpoint that has no manifest. */
+    public void deleteData(long checkpoint) throws IOException {
+        for (String name : files.list(String.format(Locale.ROOT, "data/%010d-", checkpoint))) {
+            files.delete(name);
+        }
+    }
+
     /**
      * Passes the entries of a data file to the sink, after verifying the whole file.
      *

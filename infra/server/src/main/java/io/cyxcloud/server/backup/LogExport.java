@@ -7,7 +7,6 @@ import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.log.LoggedHeader;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.TopicPrefix;
-import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.server.backup.ManifestChain.Link;
 import io.cyxcloud.server.backup.core.StepManifest;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -52,11 +50,8 @@ public final class LogExport implements AutoCloseable {
 
     private static final int FETCH_BYTES_MAX = 4 << 20;
 
-    /**
-     * The topics that grow on an idle cluster, through idle ticks and the watermarks that follow.
-     */
-    private static final Set<String> IDLE_TICK_TOPICS =
-            Set.of(Topics.OBJECT_COMMANDS.baseName(), Topics.STREAM_EVENTS.baseName());
+    /** A fetch that waits at the end of one range delays the first fetch of the next. */
+    private static final int FETCH_WAIT_MS = 10;
 
     private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.forEvents(LoggedRecord.class);
 
@@ -71,6 +66,7 @@ public final class LogExport implements AutoCloseable {
     private final Map<TopicPartition, Long> next = new HashMap<>();
     private @Nullable Link last;
     private long nextNumber = 1;
+    private Map<TopicPartition, Long> unchangedUpTo = Map.of();
 
     /**
      * Opens the export and finds the archive's last step.
@@ -112,6 +108,11 @@ public final class LogExport implements AutoCloseable {
         }
     }
 
+    /** Returns the text of the id of the log that is exported. */
+    public String logId() {
+        return cluster;
+    }
+
     /** Returns the last step that this export has found or written. */
     public Optional<StepManifest> last() {
         return Optional.ofNullable(last).map(Link::manifest);
@@ -128,6 +129,7 @@ public final class LogExport implements AutoCloseable {
         }
         last = null;
         nextNumber = number;
+        unchangedUpTo = Map.of();
         next.clear();
         next.putAll(Offsets.byPartition(offsets));
     }
@@ -170,18 +172,20 @@ public final class LogExport implements AutoCloseable {
     }
 
     /**
-     * Like {@link #run()}, but skips the export if only the idle tick topics grew, so that an idle
-     * cluster produces no files. A very recent small object may have to wait for the next run.
+     * Like {@link #run()}, but skips the export unless there are {@link LogChanges}, so that an
+     * idle cluster produces no files.
      */
     public Optional<StepManifest> runIfChanged() throws IOException, InterruptedException {
         long nowMs = System.currentTimeMillis();
         Map<TopicPartition, Long> ends = endOffsets.snapshot();
-        boolean changed =
-                ends.entrySet().stream()
-                        .filter(end ->
-                                !IDLE_TICK_TOPICS.contains(TopicPrefix.strip(end.getKey().topic())))
-                        .anyMatch(end -> end.getValue() > next.getOrDefault(end.getKey(), 0L));
-        return changed ? run(nowMs, ends, false) : Optional.empty();
+        Map<TopicPartition, Long> from = new HashMap<>(next);
+        unchangedUpTo.forEach((partition, offset) -> from.merge(partition, offset, Math::max));
+        if ((last != null && !last.manifest().consistent())
+                || new LogChanges(reader).between(from, ends)) {
+            return run(nowMs, ends, false);
+        }
+        unchangedUpTo = ends;
+        return Optional.empty();
     }
 
     private Optional<StepManifest> run(long nowMs, Map<TopicPartition, Long> ends, boolean always)
@@ -317,6 +321,8 @@ public final class LogExport implements AutoCloseable {
                 Map.of(
                         "auto.offset.reset",
                         "none",
+                        "fetch.max.wait.ms",
+                        FETCH_WAIT_MS,
                         "max.poll.records",
                         10_000,
                         "fetch.max.bytes",

@@ -53,6 +53,15 @@ public enum Metric {
     CLUSTER_REPAIRS(Type.GAUGE, "", "Chunks being repaired or moved, according to the log"),
     CLUSTER_OBJECTS(Type.GAUGE, "", "Number of current object versions"),
     CLUSTER_STORED_BYTES(Type.GAUGE, "", "Logical size of all objects"),
+    LOG_BYTES(Type.GAUGE, "", "Size of the truncated topics and changelogs, per replica"),
+    LOG_BYTES_MAX(Type.GAUGE, "", "Value of log.retentionSize"),
+    LOG_CHECKPOINT_BYTES(Type.GAUGE, "", "Size of the newest checkpoint, without parity"),
+    LOG_CHECKPOINT_AGE_SECONDS(
+            Type.GAUGE, "", "Age of the newest verified checkpoint; it grows on an idle cluster"),
+    LOG_RECOVERY_POINT_AGE_SECONDS(
+            Type.GAUGE, "", "Age of the oldest change that the loss of all brokers could lose"),
+    LOG_BACKUP_FAILING(
+            Type.GAUGE, "", "1 if the last attempt to back up, checkpoint or truncate failed"),
     METADATA_QUERIES(
             Type.HISTOGRAM,
             "query outcome",

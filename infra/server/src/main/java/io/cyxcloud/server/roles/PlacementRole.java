@@ -8,6 +8,10 @@ import io.cyxcloud.placement.server.PlacementConfig;
 import io.cyxcloud.placement.server.PlacementRules;
 import io.cyxcloud.placement.server.PlacementService;
 import io.cyxcloud.server.broker.RetentionBackstop;
+import io.cyxcloud.server.checkpoint.CheckpointContext;
+import io.cyxcloud.server.checkpoint.CheckpointLoop;
+import io.cyxcloud.server.checkpoint.LeaderTask;
+import io.cyxcloud.server.clusterfiles.ClusterFiles;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.PlacementSection;
 import io.cyxcloud.server.config.sections.RegionSection;
@@ -16,10 +20,12 @@ import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.format.DataFormat;
+import io.cyxcloud.server.metrics.CheckpointMeters;
 import io.cyxcloud.server.metrics.PlacementMeters;
 import io.cyxcloud.server.quarantine.QuarantineScanner;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 
 /** Starts a metadata (placement) instance. */
 final class PlacementRole {
@@ -90,6 +96,25 @@ final class PlacementRole {
         }
     }
 
+    private static void startCheckpoints(
+            CyxConfig config,
+            ProcessContext context,
+            PlacementService service,
+            ClusterFiles files,
+            CloseableStack parts) {
+        CheckpointContext checkpoints =
+                new CheckpointContext(
+                        config.log(),
+                        context.kafka(),
+                        context.foregroundLog(),
+                        files,
+                        config.placement().dataDir().resolve("sort"));
+        List<LeaderTask> tasks = List.of();
+        CheckpointLoop loop =
+                parts.add(CheckpointLoop.start(checkpoints, service::isLeader, tasks));
+        CheckpointMeters.watch(parts.add(context.meters()), loop::status);
+    }
+
     /** Starts the instance and returns once every partition has an owner. */
     static AutoCloseable start(CyxConfig config, ProcessContext context)
             throws IOException, InterruptedException {
@@ -121,7 +146,11 @@ final class PlacementRole {
                                     context.foregroundLog(),
                                     context.traces().ofMetadata(meters)));
             context.startup().await(service::startupProgress);
-        } catch (InterruptedException | RuntimeException e) {
+            ClusterFiles files = parts.add(ClusterFiles.open(config, context, service.metadata()));
+            if (config.log().checkpoints()) {
+                startCheckpoints(config, context, service, files, parts);
+            }
+        } catch (IOException | InterruptedException | RuntimeException e) {
             parts.close();
             throw e;
         }

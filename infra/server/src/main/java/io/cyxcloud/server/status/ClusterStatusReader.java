@@ -1,5 +1,6 @@
 package io.cyxcloud.server.status;
 
+import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.IntegrityEvent;
 import io.cyxcloud.events.integrity.IntegrityState;
@@ -20,6 +21,7 @@ import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.server.broker.BrokerDisks;
 import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.checkpoint.CheckpointClient;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.quarantine.QuarantineLog;
@@ -59,6 +61,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     private final EventFeed feed;
     private final RecordRates rates;
     private final QuarantineLog quarantine;
+    private final CheckpointClient checkpoints;
     private final StateCounts counts;
     private final BrokerDisks brokerDisks;
     private final int chunkPartitions;
@@ -88,6 +91,7 @@ public final class ClusterStatusReader implements AutoCloseable {
                                 nowMs - REPAIR_LOOKBACK.toMillis()));
         this.rates = new RecordRates(kafka, List.of(Topics.OBJECT_COMMANDS, Topics.SHARD_EVENTS));
         this.brokerDisks = new BrokerDisks(config.kafka());
+        this.checkpoints = new CheckpointClient(kafka);
         this.quarantine = new QuarantineLog(kafka);
         this.counts = ProcessContext.stateCounts(config, countTimeout);
     }
@@ -120,6 +124,8 @@ public final class ClusterStatusReader implements AutoCloseable {
             alerts.addAll(alerts());
         }
         long nowMs = System.currentTimeMillis();
+        CheckpointStatus log = checkpoints.status();
+        alerts.addAll(log.alerts(nowMs));
         Map<Topic<?>, Double> perSecond = rates.perSecond(nowMs, RATE_WINDOW);
         return new ClusterStatus(
                 nowMs,
@@ -133,6 +139,7 @@ public final class ClusterStatusReader implements AutoCloseable {
                 new LogRates(
                         perSecond.getOrDefault(Topics.OBJECT_COMMANDS, 0.0),
                         perSecond.getOrDefault(Topics.SHARD_EVENTS, 0.0)),
+                log,
                 alerts);
     }
 
@@ -142,6 +149,7 @@ public final class ClusterStatusReader implements AutoCloseable {
                 counts;
                 brokerDisks;
                 quarantine;
+                checkpoints;
                 rates) {
             // a consumer's close throws on an interrupted thread
             feed.closeIdle();

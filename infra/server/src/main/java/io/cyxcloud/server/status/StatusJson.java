@@ -3,6 +3,7 @@ package io.cyxcloud.server.status;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.query.ChunkCount;
@@ -53,10 +54,26 @@ public final class StatusJson {
                     .put("message", alert.message());
         }
         json.set("repair", repair(status));
+        json.set("log", of(status.log()));
         json.putObject("rates")
                 .put("objectCommandsPerSecond", rounded(status.rates().objectCommands()))
                 .put("shardEventsPerSecond", rounded(status.rates().shardEvents()));
         return json;
+    }
+
+    /** Renders the status of the log's backup. A time of 0 stands for never. */
+    public static ObjectNode of(CheckpointStatus log) {
+        return JSON.objectNode()
+                .put("reportedMs", log.atMs())
+                .put("bytes", log.logBytes())
+                .put("bytesMax", log.logBytesMax())
+                .put("checkpoint", log.checkpointNumber())
+                .put("checkpointMs", log.checkpointMs())
+                .put("checkpointBytes", log.checkpointBytes())
+                .put("recoveryPointMs", log.recoveryPointMs())
+                .put("purgedBeforeMs", log.purgedBeforeMs())
+                .put("activity", log.activity())
+                .put("failure", log.failure());
     }
 
     /** Renders one object per node. */

@@ -3,6 +3,7 @@ package io.cyxcloud.server.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.access.AccessRecord;
+import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.query.MetadataQuery.FindOwners;
 import io.cyxcloud.events.value.ClusterMap;
@@ -17,6 +18,7 @@ import io.cyxcloud.shardstore.node.ShardOperation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,6 +95,7 @@ class DeployedQueryTest {
                 placement.onQueryCompleted(FindOwners.class, outcome, 1);
             }
             var _ = new RepairMeters(group);
+            CheckpointMeters.watch(group, () -> Optional.of(CheckpointStatus.NONE));
             new ClusterMeters(group).update(chunksOfEveryKind());
             return Exposition.parse(monitor.meters().scrape());
         }
@@ -123,6 +126,7 @@ class DeployedQueryTest {
                 0,
                 0,
                 new LogRates(0, 0),
+                CheckpointStatus.NONE,
                 List.of());
     }
 }

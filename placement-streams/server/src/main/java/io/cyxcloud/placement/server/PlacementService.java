@@ -268,7 +268,8 @@ public final class PlacementService implements AutoCloseable {
                         });
     }
 
-    private static CompletableFuture<LogPosition> appendIdleTick(EventLog log, int partition) {
+    /** Appends a command that only advances an object partition's time and its anchor. */
+    public static CompletableFuture<LogPosition> appendIdleTick(EventLog log, int partition) {
         return log.append(
                 Topics.OBJECT_COMMANDS,
                 partition,

@@ -49,6 +49,11 @@ public record CheckpointManifest(
                 .findFirst();
     }
 
+    /** Returns the size of all data files. */
+    public long sizeBytes() {
+        return files().stream().mapToLong(BackupFile::sizeBytes).sum();
+    }
+
     /** Returns all data files. */
     public List<BackupFile> files() {
         return Stream.concat(stores.stream().flatMap(s -> s.files().stream()), records.stream())

@@ -1,5 +1,6 @@
 package io.cyxcloud.server.status.core;
 
+import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.value.ClusterMap;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param stored null if the metadata service did not respond
  * @param rebuiltInMinute shards rebuilt in the last minute
  * @param failedInMinute repair attempts that failed in the last minute
+ * @param log the last status of the checkpoint leader
  * @param alerts active conditions that need an operator
  */
 public record ClusterStatus(
@@ -25,6 +27,7 @@ public record ClusterStatus(
         long rebuiltInMinute,
         long failedInMinute,
         LogRates rates,
+        CheckpointStatus log,
         List<Alert> alerts) {
     public ClusterStatus {
         nodes = List.copyOf(nodes);

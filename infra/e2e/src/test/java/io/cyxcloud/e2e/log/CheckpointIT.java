@@ -1,0 +1,298 @@
+package io.cyxcloud.e2e.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.placement.checkpoint.core.CheckpointStage;
+import io.cyxcloud.server.backup.CausalEndOffsets;
+import io.cyxcloud.server.backup.LogBackup;
+import io.cyxcloud.server.backup.LogIdentity;
+import io.cyxcloud.server.backup.ManifestChain;
+import io.cyxcloud.server.backup.Offsets;
+import io.cyxcloud.server.backup.core.BackupFile;
+import io.cyxcloud.server.backup.core.CheckpointManifest;
+import io.cyxcloud.server.checkpoint.CheckpointContext;
+import io.cyxcloud.server.checkpoint.CheckpointLeader;
+import io.cyxcloud.server.checkpoint.CheckpointLoop;
+import io.cyxcloud.server.clusterfiles.ClusterFiles;
+import io.cyxcloud.server.config.ByteSize;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.config.LogConfig;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the checkpoint leader against a cluster, stops it at every stage, damages a checkpoint and
+ * wakes up a former leader. The retention is zero, so that only checkpoints limit the truncation.
+ */
+@Tag("faults")
+@SuppressWarnings("NullAway.Init") // the test sets the fields
+class CheckpointIT {
+    private static final Duration WAIT_MAX = Duration.ofMinutes(2);
+    private static final Duration NEVER = Duration.ofDays(1);
+
+    private static final class Crash extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    private final Map<String, Integer> written = new HashMap<>();
+    @TempDir private Path directory;
+    private TestBucketClient objects;
+    private CheckpointContext context;
+    private LogBackup backup;
+    private CausalEndOffsets offsets;
+
+    @Test
+    void losesNothingWhereverTheLeaderStops() throws Exception {
+        try (TestCluster cluster = TestCluster.start(data(), "dev.nodes=7");
+                TestBucketClient bucket = new TestBucketClient(cluster, "checkpoints");
+                Admin admin = Admin.create(cluster.kafka().with(Map.of()))) {
+            CyxConfig config = cluster.roles().configuration("placement").load();
+            try (ProcessContext process = ProcessContext.connect(config, true, _ -> {});
+                    ClusterFiles files =
+                            ClusterFiles.open(config, process, process.metadata(config))) {
+                LogConfig log =
+                        new LogConfig(
+                                true,
+                                NEVER,
+                                NEVER,
+                                Duration.ZERO,
+                                ByteSize.parse("4GiB"),
+                                Duration.ZERO,
+                                NEVER);
+                objects = bucket;
+                context =
+                        new CheckpointContext(
+                                log,
+                                process.kafka(),
+                                process.foregroundLog(),
+                                files,
+                                directory.resolve("sort"));
+                backup = new LogBackup(files, new LogIdentity(process.kafka(), admin).current());
+                offsets = new CausalEndOffsets(admin);
+                cluster.awaitHealthy(7);
+                objects.createBucket();
+
+                stopsAtEveryStage();
+                skipsStepsUntilAClientWrites();
+                replacesADamagedCheckpoint();
+                fencesAFormerLeader();
+                purgesOnRequest();
+            }
+        }
+    }
+
+    private void stopsAtEveryStage() throws Exception {
+        for (CheckpointStage stage : CheckpointStage.values()) {
+            change(stage.name());
+            if (stage == CheckpointStage.TRUNCATE) {
+                assertThat(logStart(Topics.OBJECT_COMMANDS)).isZero();
+                assertReplayMatchesLiveState("from-origin");
+            }
+            try (CheckpointLeader leader = leader(at -> crashIf(at == stage))) {
+                assertThatThrownBy(leader::checkpoint).as("%s", stage).isInstanceOf(Crash.class);
+            }
+            assertRecoverable();
+        }
+        assertThat(logStart(Topics.OBJECT_COMMANDS)).isPositive();
+        change("tail");
+        assertReplayMatchesLiveState("from-checkpoint");
+    }
+
+    private void skipsStepsUntilAClientWrites() throws Exception {
+        try (CheckpointLeader leader = leader(_ -> {})) {
+            // Shard events of the last upload can still arrive. Those of the steps must not count.
+            await().pollInSameThread()
+                    .atMost(WAIT_MAX)
+                    .until(() -> {
+                        List<Long> before = backup.steps().numbers();
+                        leader.step();
+                        return backup.steps().numbers().equals(before);
+                    });
+            long idle = backup.steps().numbers().getLast();
+            put("smallest", 0);
+            leader.step();
+            assertThat(backup.steps().numbers().getLast()).isGreaterThan(idle);
+        }
+    }
+
+    private void replacesADamagedCheckpoint() throws Exception {
+        List<String> before = backup.checkpoints();
+        String file = backup.checkpoint(before.getFirst()).files().getFirst().name();
+        backup.files().delete(file);
+        String name = "logs/" + backup.id() + "/" + file;
+        await().atMost(WAIT_MAX)
+                .ignoreExceptions()
+                .until(() -> context.files().isPurged(List.of(name)));
+        try (CheckpointLeader leader = leader(_ -> {})) {
+            leader.checkpoint();
+        }
+        assertThat(backup.checkpoints().subList(1, 3)).isEqualTo(before.subList(0, 2));
+        assertThat(backup.checkpoints())
+                .as("the previous one is now the older of the pair")
+                .hasSize(3);
+        assertReplayMatchesLiveState("after-damage");
+    }
+
+    private void fencesAFormerLeader() throws Exception {
+        Consumer<CheckpointStage> pause =
+                stage -> {
+                    if (stage == CheckpointStage.CLAIM) {
+                        assertThatCode(
+                                        () -> {
+                                            try (CheckpointLeader successor = leader(_ -> {})) {
+                                                change("successor");
+                                                successor.checkpoint();
+                                            }
+                                        })
+                                .doesNotThrowAnyException();
+                    }
+                };
+        try (CheckpointLeader former = leader(pause)) {
+            assertThatThrownBy(former::checkpoint).hasMessageContaining("another export writes");
+        }
+        assertRecoverable();
+    }
+
+    private void purgesOnRequest() throws Exception {
+        change("purged");
+        Map<TopicPartition, Long> ends = offsets.snapshot();
+        ends.keySet()
+                .removeIf(partition -> !partition.topic().equals(Topics.OBJECT_COMMANDS.name()));
+        List<String> before = context.files().list("logs/");
+        long startMs = System.currentTimeMillis();
+        String output;
+        try (CheckpointLoop _ = CheckpointLoop.start(context, () -> true, List.of())) {
+            output = command("log", "checkpoint", "--truncate", "--timeout", "300");
+        }
+        assertThat(output).contains("archiving events", "truncating the log", "recovery point");
+        Map<TopicPartition, Long> starts = offsets.startOffsets(ends.keySet());
+        ends.forEach(
+                (partition, end) -> assertThat(starts.get(partition)).isGreaterThanOrEqualTo(end));
+        assertThat(context.files().list("logs/")).doesNotContainAnyElementsOf(before);
+        assertThat(backup.checkpoints()).hasSize(2);
+        assertThat(
+                        Json.MAPPER
+                                .readTree(command("log", "status", "--json"))
+                                .required("purgedBeforeMs")
+                                .asLong())
+                .isGreaterThanOrEqualTo(startMs);
+        assertRecoverable();
+        assertReplayMatchesLiveState("after-purge");
+        assertThat(objects.keys()).containsExactlyInAnyOrderElementsOf(written.keySet());
+        written.forEach((key, size) ->
+                assertThat(objects.get(key))
+                        .as(key)
+                        .isEqualTo(TestBucketClient.content(key, size)));
+    }
+
+    /**
+     * Checks that the newest checkpoint, or the origin, is followed by steps that reach the log,
+     * and that the log has everything after it.
+     */
+    private void assertRecoverable() throws Exception {
+        long after = 0;
+        for (String name : backup.checkpoints().stream().limit(1).toList()) {
+            CheckpointManifest checkpoint = backup.checkpoint(name);
+            after = checkpoint.step();
+            for (BackupFile file : checkpoint.files()) {
+                assertThat(backup.content(file)).isNotEmpty();
+            }
+            Map<TopicPartition, Long> needed = Offsets.byPartition(checkpoint.startOffsets());
+            offsets.startOffsets(needed.keySet())
+                    .forEach((p, start) ->
+                            assertThat(needed.get(p)).as("%s", p).isGreaterThanOrEqualTo(start));
+        }
+        ManifestChain steps = backup.steps();
+        if (steps.last().isPresent()) {
+            steps.scan(after, steps.lastConsistent(), (_, _) -> {});
+        } else {
+            assertThat(logStart(Topics.OBJECT_COMMANDS)).isZero();
+        }
+    }
+
+    private void assertReplayMatchesLiveState(String name) throws IOException {
+        Path digests = directory.resolve(name + ".json");
+        String live = command("state", "digest", "--json");
+        Files.writeString(digests, live.substring(live.indexOf('[')));
+        assertThat(
+                        command(
+                                "replay",
+                                "--to",
+                                digests.toString(),
+                                "--into",
+                                directory.resolve(name).toString()))
+                .contains("equal, all");
+    }
+
+    /** Writes an inline object and a stream, and deletes an earlier object. */
+    private void change(String name) {
+        written.keySet().stream()
+                .sorted()
+                .findFirst()
+                .ifPresent(key -> {
+                    objects.delete(key);
+                    written.remove(key);
+                });
+        put(name + "/small", 1_000);
+        put(name + "/large", 100_000);
+    }
+
+    private void put(String key, int size) {
+        objects.put(key, size, StorageClass.COMPACT.name());
+        written.put(key, size);
+    }
+
+    /** Returns the highest start offset of a topic's partitions. */
+    private long logStart(Topic<?> topic) throws InterruptedException {
+        List<TopicPartition> partitions =
+                offsets.snapshot().keySet().stream()
+                        .filter(p -> p.topic().equals(topic.name()))
+                        .toList();
+        return Collections.max(offsets.startOffsets(partitions).values());
+    }
+
+    private CheckpointLeader leader(Consumer<CheckpointStage> listener)
+            throws InterruptedException {
+        return new CheckpointLeader(context, () -> true, listener);
+    }
+
+    private static void crashIf(boolean condition) {
+        if (condition) {
+            throw new Crash();
+        }
+    }
+
+    private String command(String... arguments) {
+        return Commands.output(
+                Stream.concat(Stream.of(arguments), Stream.of("--data", data().toString()))
+                        .toArray(String[]::new));
+    }
+
+    private Path data() {
+        return directory.resolve("data");
+    }
+}

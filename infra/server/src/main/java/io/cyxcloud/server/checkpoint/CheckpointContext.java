@@ -1,0 +1,42 @@
+package io.cyxcloud.server.checkpoint;
+
+import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.placement.checkpoint.core.CheckpointSchedule;
+import io.cyxcloud.server.clusterfiles.ClusterFiles;
+import io.cyxcloud.server.config.LogConfig;
+import io.cyxcloud.server.error.OperatorException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * What the checkpoint leader works with. It owns none of it.
+ *
+ * @param tempDirectory holds sorted runs, which are unlinked as soon as they are opened
+ */
+public record CheckpointContext(
+        LogConfig config, KafkaAccess kafka, EventLog log, ClusterFiles files, Path tempDirectory) {
+    /**
+     * Checks the settings.
+     *
+     * @throws OperatorException if one of them is zero
+     */
+    public CheckpointContext {
+        Map.of(
+                        "log.backupEvery", config.backupEvery().toMillis(),
+                        "log.checkpointEvery", config.checkpointEvery().toMillis(),
+                        "log.retentionSize", config.retentionSize().bytes())
+                .forEach((name, value) -> {
+                    if (value <= 0) {
+                        throw new OperatorException(name + ": expected more than 0");
+                    }
+                });
+    }
+
+    CheckpointSchedule schedule() {
+        return CheckpointSchedule.of(
+                config.checkpointEvery().toMillis(),
+                config.retention().toMillis(),
+                config.retentionSize().bytes());
+    }
+}

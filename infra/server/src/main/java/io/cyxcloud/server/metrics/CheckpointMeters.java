@@ -1,0 +1,33 @@
+package io.cyxcloud.server.metrics;
+
+import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+
+/** The status of the log's backup. Only the leading metadata instance reports values. */
+public final class CheckpointMeters {
+    private static final double MS_PER_SECOND = 1_000;
+
+    private CheckpointMeters() {}
+
+    /** Registers the gauges. The supplier returns empty while this instance does not lead. */
+    public static void watch(MeterGroup group, Supplier<Optional<CheckpointStatus>> status) {
+        BiConsumer<Metric, ToDoubleFunction<CheckpointStatus>> gauge =
+                (metric, value) ->
+                        group.gauge(
+                                metric,
+                                () -> status.get().map(value::applyAsDouble).orElse(Double.NaN));
+        gauge.accept(Metric.LOG_BYTES, one -> (double) one.logBytes());
+        gauge.accept(Metric.LOG_BYTES_MAX, one -> (double) one.logBytesMax());
+        gauge.accept(Metric.LOG_CHECKPOINT_BYTES, one -> (double) one.checkpointBytes());
+        gauge.accept(Metric.LOG_CHECKPOINT_AGE_SECONDS, one -> age(one.checkpointMs()));
+        gauge.accept(Metric.LOG_RECOVERY_POINT_AGE_SECONDS, one -> age(one.recoveryPointMs()));
+        gauge.accept(Metric.LOG_BACKUP_FAILING, one -> one.failure().isEmpty() ? 0 : 1);
+    }
+
+    private static double age(long timeMs) {
+        return timeMs == 0 ? Double.NaN : (System.currentTimeMillis() - timeMs) / MS_PER_SECOND;
+    }
+}
