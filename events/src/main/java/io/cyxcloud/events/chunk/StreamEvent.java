@@ -142,8 +142,12 @@ public sealed interface StreamEvent {
      * An object partition discarded history. Streams that it released before the command at {@code
      * offset}, and no later than {@code beforeMs}, can no longer be read or restored. Broadcast to
      * every chunk partition.
+     *
+     * @param backedUpMs log time up to which the backup has all relocations, so that their old
+     *     packs need no grace period; 0 if unknown
      */
-    record HistoryTrimmed(int partition, long offset, long beforeMs) implements StreamEvent {}
+    record HistoryTrimmed(int partition, long offset, long beforeMs, long backedUpMs)
+            implements StreamEvent {}
 
     /**
      * The complete set of nodes whose shards are currently unavailable or draining. Each record

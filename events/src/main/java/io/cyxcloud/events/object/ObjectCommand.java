@@ -334,4 +334,14 @@ public sealed interface ObjectCommand {
      * @param timeMs the sender's clock, Unix ms
      */
     record ConfirmTime(CommandId commandId, long timeMs) implements ObjectCommand {}
+
+    /**
+     * A step of the purge that completes erasures. The partition drops expired history, and emits
+     * {@code HistoryTrimmed} and its watermark. No readable history is lost.
+     *
+     * @param backedUpMs log time up to which the backup has all relocations, Unix ms; 0 if unknown
+     * @param purgedOffset the erasures up to this offset are complete; -1 for none
+     */
+    record AdvancePurge(CommandId commandId, long backedUpMs, long purgedOffset)
+            implements ObjectCommand {}
 }

@@ -10,5 +10,7 @@ public enum CompactionReason {
     /** Over a third of the content was deleted and has left the history window. */
     GARBAGE,
     /** The shards are so small that their padding matters. */
-    SMALL
+    SMALL,
+    /** The pack still holds a member that has left the history window. */
+    EXPIRED
 }

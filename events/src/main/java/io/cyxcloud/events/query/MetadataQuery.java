@@ -133,6 +133,50 @@ public sealed interface MetadataQuery {
     record FindObjectAsOf(int partition, BucketId bucket, String key, long timeMs)
             implements ObjectTableQuery {}
 
+    /**
+     * Requests the partition's pending erasures.
+     *
+     * @param countMax maximum number of erasures to list, 1 to 100
+     * @param checkHistory whether to look for expired history rows, which costs a scan
+     */
+    record FindErasures(int partition, int countMax, boolean checkHistory)
+            implements ObjectTableQuery {
+        public static final int COUNT_MAX = 100;
+
+        public FindErasures {
+            if (countMax < 1 || countMax > COUNT_MAX) {
+                throw new IllegalArgumentException(countMax + " erasures: expected 1..100");
+            }
+        }
+    }
+
+    /**
+     * Requests the streams that a purge must wait for. It also makes the packs with expired members
+     * due for compaction, until the partition moves.
+     *
+     * @param purgeMs log time at which the purge began, Unix ms
+     * @param leaseEndMs uncommitted data counts if its lease ends by this time, Unix ms
+     * @param streams the streams to examine, at most 500; empty to scan the partition
+     * @param after cursor from the previous page of a scan; empty for the first page
+     */
+    record FindRemnants(
+            int partition, long purgeMs, long leaseEndMs, List<StreamId> streams, Bytes after)
+            implements MetadataQuery {
+        public static final int STREAMS_MAX = 500;
+
+        public FindRemnants {
+            streams = List.copyOf(streams);
+            if (streams.size() > STREAMS_MAX) {
+                throw new IllegalArgumentException(streams.size() + " streams: expected 0..500");
+            }
+        }
+
+        @Override
+        public MetadataTable table() {
+            return MetadataTable.CHUNKS;
+        }
+    }
+
     /** Requests the extent of the partition's retained history. */
     record FindHistory(int partition) implements ObjectTableQuery {}
 

@@ -6,6 +6,7 @@ import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.state.ErasureRow;
 import io.cyxcloud.events.state.MarkerRow;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.SettingRow;
@@ -209,6 +210,47 @@ public sealed interface MetadataResponse {
      */
     record HistoryResponse(long logMs, long historyWindowMs, long fromMs)
             implements MetadataResponse {}
+
+    /**
+     * The pending erasures of an object partition.
+     *
+     * @param oldest the oldest pending erasures, in order
+     * @param lastOffset offset of the newest pending erasure; -1 if there is none
+     * @param logMs current log time of the partition, Unix ms
+     * @param hasExpiredHistory whether rows that have left the history window are still stored;
+     *     false unless requested
+     */
+    record ErasuresResponse(
+            List<ErasureRow> oldest,
+            long count,
+            long lastOffset,
+            long logMs,
+            boolean hasExpiredHistory)
+            implements MetadataResponse {
+        public ErasuresResponse {
+            oldest = List.copyOf(oldest);
+        }
+
+        /** Returns whether an erasure at or before this offset is pending. */
+        public boolean hasPendingUpTo(long offset) {
+            return !oldest.isEmpty() && oldest.getFirst().offset() <= offset;
+        }
+    }
+
+    /**
+     * One page of the streams that a purge must wait for.
+     *
+     * @param next cursor for the next page; empty on the last page
+     * @param trimOffsets for each object partition, the offset of its last trim or purge command
+     *     that was folded here, and with it all earlier releases; -1 or absent if there is none
+     */
+    record RemnantsResponse(List<Remnant> remnants, Bytes next, List<Long> trimOffsets)
+            implements MetadataResponse {
+        public RemnantsResponse {
+            remnants = List.copyOf(remnants);
+            trimOffsets = List.copyOf(trimOffsets);
+        }
+    }
 
     /**
      * The requested point in time is older than the retained history.

@@ -17,6 +17,7 @@ import io.cyxcloud.events.value.Bytes;
  * @param erasedMs time of the latest erasure of a current or former member
  * @param relocatedMs time of the latest relocation out of the pack
  * @param relocatedLateMs time of the latest such relocation that was not early
+ * @param staleMs earliest time at which a member was removed or left the pack
  */
 public record PackRow(
         Bytes unclaimed,
@@ -28,7 +29,8 @@ public record PackRow(
         long garbageMs,
         long erasedMs,
         long relocatedMs,
-        long relocatedLateMs) {
+        long relocatedLateMs,
+        long staleMs) {
     /** Returns whether the commit of an entry may still arrive, until the lease ends. */
     public boolean hasUnclaimed() {
         return unclaimed.size() > 0;
@@ -45,6 +47,7 @@ public record PackRow(
                 newGarbageMs,
                 erasedMs,
                 newRelocatedMs,
-                newRelocatedLateMs);
+                newRelocatedLateMs,
+                staleMs);
     }
 }

@@ -18,6 +18,7 @@ import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.purge.PurgeEvent;
 import io.cyxcloud.events.quarantine.QuarantineEvent;
 import io.cyxcloud.events.repair.RepairCommand;
 import io.cyxcloud.events.repair.RepairEvent;
@@ -228,6 +229,14 @@ public final class Topics {
                     Partitioning.ONE,
                     TopicRetention.FOREVER);
 
+    public static final Topic<PurgeEvent> ERASURES =
+            new Topic<>(
+                    "cyx.erasures",
+                    "requests and progress of the purges that complete erasures",
+                    PurgeEvent.class,
+                    Partitioning.ONE,
+                    TopicRetention.DAYS);
+
     public static final List<Topic<?>> ALL =
             List.of(
                     BUCKET_COMMANDS,
@@ -254,7 +263,8 @@ public final class Topics {
                     CHECKPOINTS,
                     SCHEMAS,
                     QUARANTINE,
-                    LOG_INTEGRITY);
+                    LOG_INTEGRITY,
+                    ERASURES);
 
     /** High-volume topics, which tools show only on request. */
     public static final Set<Topic<?>> HIGH_VOLUME = Set.of(HEARTBEATS, ACCESS_LOG, CHECKPOINTS);

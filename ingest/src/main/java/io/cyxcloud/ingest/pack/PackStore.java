@@ -18,6 +18,7 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +42,10 @@ public final class PackStore {
      * An entry that is never committed keeps its pack until the lease ends, which also delays an
      * erasure from it. The commits follow the write at once, so a short lease is enough.
      */
-    private static final long LEASE_MS_MAX = 3_600_000;
+    public static final long LEASE_MS_MAX = 3_600_000;
+
+    /** The time within which the packer writes the bytes that it has read, unless it is stalled. */
+    public static final Duration HOLD_MAX = Duration.ofSeconds(20);
 
     private static final int FOOTER_BYTES = 16;
     private static final int MAGIC = 0x43595850;

@@ -8,9 +8,12 @@ import java.time.Duration;
  *
  * @param after the age at which inline objects are packed and small packs are merged
  * @param every the pause between two searches for work
+ * @param expiredAfter how long a pack may keep a member that has left the history window. A pack
+ *     with continual deletes is rewritten no more often.
  * @param packBytesMax the size up to which new packs are filled
  */
-public record PackerConfig(Duration after, Duration every, int packBytesMax, Regions regions) {
+public record PackerConfig(
+        Duration after, Duration every, Duration expiredAfter, int packBytesMax, Regions regions) {
     /** Several times the size of a small pack, so that merging small packs always ends. */
     private static final int PACK_BYTES_MIN = 4 << 20;
 

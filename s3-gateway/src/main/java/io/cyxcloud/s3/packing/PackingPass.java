@@ -34,11 +34,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One search for work by the background packer. It rewrites packs that hold erased bytes or much
- * garbage, moves inline objects into packs, and merges small packs. It copies ciphertext and never
- * needs an object's key. It holds one unfinished pack per storage class and region, and pauses for
- * as long as it has worked. Concurrent passes only waste effort, because a relocation is rejected
- * if the version has changed. Not thread-safe.
+ * One search for work by the background packer. It rewrites packs that hold erased or expired bytes
+ * or much garbage, moves inline objects into packs, and merges small packs. It copies ciphertext
+ * and never needs an object's key. It holds two unfinished packs per storage class and region, and
+ * pauses for as long as it has worked. Concurrent passes only waste effort, because a relocation is
+ * rejected if the version has changed. Not thread-safe.
  */
 final class PackingPass {
     private static final Logger LOG = LoggerFactory.getLogger(PackingPass.class);
@@ -58,6 +58,12 @@ final class PackingPass {
     /** Bounds the memory of a pass. The next pass continues with the remaining packs. */
     private static final int REWRITTEN_MAX = 100_000;
 
+    /**
+     * An object may be erased while it waits for its pack, and a purge looks for that pack only so
+     * long.
+     */
+    private static final long HOLD_NANOS_MAX = PackStore.HOLD_MAX.toNanos() / 2;
+
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final PackerConfig config;
@@ -67,12 +73,20 @@ final class PackingPass {
     private final Set<StreamId> unreadable;
     private final PackerCounts counts;
     private final Map<StorageClass, PackBatch> batches = new HashMap<>();
+
+    /**
+     * Versions that only the history needs get their own packs, so that their expiry does not
+     * rewrite live data again.
+     */
+    private final Map<StorageClass, PackBatch> historyBatches = new HashMap<>();
+
     private final Map<StorageClass, List<PackCandidate>> smallPacks = new HashMap<>();
 
     /** The packs that had to be rewritten, since a pack can be listed for several reasons. */
     private final Set<StreamId> rewritten = new HashSet<>();
 
     private long resumedNanos = System.nanoTime();
+    private long flushedNanos = System.nanoTime();
 
     /**
      * Creates a pass.
@@ -105,6 +119,7 @@ final class PackingPass {
         long afterMs = config.after().toMillis();
         scanPacks(CompactionReason.PURGE, logMs - SETTLE_MS);
         flush(); // an erasure must not wait for a backlog of other work
+        scanPacks(CompactionReason.EXPIRED, logMs - config.expiredAfter().toMillis());
         scanPacks(CompactionReason.GARBAGE, logMs);
         for (int partition = 0; partition < metadata.objectPartitions(); partition++) {
             packInline(partition, nowMs - afterMs);
@@ -267,9 +282,11 @@ final class PackingPass {
             LOG.warn("cannot compact pack {}; retrying later: {}", pack.pack(), e.toString());
             return;
         }
-        PackBatch batch = batch(pack.location().placementRules());
+        StorageClass rules = pack.location().placementRules();
         for (int i = 0; i < versions.size(); i++) {
-            add(batch, versions.get(i), bodies.get(i).key(), ciphertexts.get(i));
+            StoredVersion version = versions.get(i);
+            PackBatch batch = batch(version.removedMs() == 0 ? batches : historyBatches, rules);
+            add(batch, version, bodies.get(i).key(), ciphertexts.get(i));
         }
     }
 
@@ -303,7 +320,11 @@ final class PackingPass {
     }
 
     private PackBatch batch(StorageClass rules) {
-        return batches.computeIfAbsent(
+        return batch(batches, rules);
+    }
+
+    private PackBatch batch(Map<StorageClass, PackBatch> among, StorageClass rules) {
+        return among.computeIfAbsent(
                 rules,
                 _ ->
                         new PackBatch(
@@ -318,10 +339,17 @@ final class PackingPass {
         for (PackBatch batch : batches.values()) {
             batch.flush();
         }
+        for (PackBatch batch : historyBatches.values()) {
+            batch.flush();
+        }
+        flushedNanos = System.nanoTime();
     }
 
     /** Leaves about half of the time to client requests. */
-    private void throttle() throws InterruptedException {
+    private void throttle() throws IOException, InterruptedException {
+        if (System.nanoTime() - flushedNanos > HOLD_NANOS_MAX) {
+            flush();
+        }
         TimeUnit.NANOSECONDS.sleep(Math.min(System.nanoTime() - resumedNanos, PAUSE_NANOS_MAX));
         resumedNanos = System.nanoTime();
     }

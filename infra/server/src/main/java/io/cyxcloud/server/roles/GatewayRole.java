@@ -313,7 +313,12 @@ final class GatewayRole {
         Regions regions = regions(config);
         int packBytes = PackerConfig.packBytes(ingest.bytesInFlightMax().bytes());
         try {
-            return new PackerConfig(ingest.packAfter(), ingest.packEvery(), packBytes, regions);
+            return new PackerConfig(
+                    ingest.packAfter(),
+                    ingest.packEvery(),
+                    config.log().retention().dividedBy(2),
+                    packBytes,
+                    regions);
         } catch (IllegalArgumentException e) {
             throw new OperatorException("ingest: " + e.getMessage(), e);
         }

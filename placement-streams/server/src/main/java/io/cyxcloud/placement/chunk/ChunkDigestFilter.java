@@ -29,7 +29,7 @@ final class ChunkDigestFilter implements DigestFilter {
         return switch (key.get()[0]) {
             case 'c' -> chunk(row);
             case 't' -> stream(row);
-            case 0, 'h', 'q', 'w', 'P', 'W' -> null;
+            case 0, 'D', 'h', 'q', 'w', 'P', 'W' -> null;
             default -> row;
         };
     }

@@ -14,6 +14,8 @@ import org.apache.kafka.common.utils.Bytes;
  * Builds the keys of the chunk store; {@link StoreKeys} has the conventions. Sizes are in bytes.
  *
  * <pre>
+ * 'D'  stream(16)                                 index of streams that are being deleted, and of
+ *                                                 packs with erased or uncommitted entries
  * 'M'  stream(16) removed(8) version(16)          member of a pack; removed is 0 while it exists
  * 'P'  reason(1) since(8) stream(16)              index of packs to compact; no value
  * 'T'  partition(4)                               latest history trim of an object partition
@@ -88,7 +90,7 @@ final class ChunkKeys {
         return new KeyBuilder('h').escaped(node.value()).key();
     }
 
-    /** Extracts the stream id from a key of the node index or the compaction index. */
+    /** Extracts the stream id from a key of any index. */
     static StreamId indexedStream(Bytes row) {
         ByteBuffer key = ByteBuffer.wrap(row.get(), row.get().length - UUID_BYTES, UUID_BYTES);
         return new StreamId(new UUID(key.getLong(), key.getLong()));
@@ -102,6 +104,10 @@ final class ChunkKeys {
     static NodeId nodeOfScanKey(Bytes row) {
         byte[] bytes = row.get();
         return new NodeId(new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8));
+    }
+
+    static Bytes suspect(StreamId stream) {
+        return new KeyBuilder('D').uuid(stream.value()).key();
     }
 
     static Bytes trim(int partition) {
@@ -149,6 +155,7 @@ final class ChunkKeys {
                     case PURGE -> 'p';
                     case GARBAGE -> 'g';
                     case SMALL -> 's';
+                    case EXPIRED -> 'e';
                 };
         return new KeyBuilder('P').number(code, 1);
     }

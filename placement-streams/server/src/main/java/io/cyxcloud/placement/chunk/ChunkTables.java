@@ -13,7 +13,9 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.chunk.core.ChunkDecision;
 import io.cyxcloud.placement.chunk.core.ChunkState;
+import io.cyxcloud.placement.chunk.core.ChunkState.Chunk;
 import io.cyxcloud.placement.chunk.core.PackFold;
+import io.cyxcloud.placement.chunk.core.RemnantRules;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.ArrayList;
@@ -113,6 +115,14 @@ final class ChunkTables implements ChunkState {
                     .forEach(node -> rows.drop(ChunkKeys.streamOnNode(node, stream)));
             without(nodesAfter, nodesBefore)
                     .forEach(node -> rows.mark(ChunkKeys.streamOnNode(node, stream)));
+        }
+        boolean isSuspect = RemnantRules.isSuspect(after);
+        if (isSuspect != RemnantRules.isSuspect(before)) {
+            if (isSuspect) {
+                rows.mark(ChunkKeys.suspect(stream));
+            } else {
+                rows.drop(ChunkKeys.suspect(stream));
+            }
         }
         if (isKeptPack(before) || isKeptPack(after)) {
             replacePack(stream, before, after);

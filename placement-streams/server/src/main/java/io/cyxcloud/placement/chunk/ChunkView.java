@@ -5,15 +5,18 @@ import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.query.MetadataQuery.FindPackMembers;
 import io.cyxcloud.events.query.MetadataQuery.FindPacks;
+import io.cyxcloud.events.query.MetadataQuery.FindRemnants;
 import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.query.MetadataResponse.PackMembersResponse;
 import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
+import io.cyxcloud.events.query.MetadataResponse.RemnantsResponse;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
+import io.cyxcloud.placement.chunk.core.RemnantRules;
 import io.cyxcloud.placement.chunk.core.UnavailableNodes;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
 import io.cyxcloud.placement.runtime.OpenPartition;
@@ -41,6 +44,12 @@ public final class ChunkView implements PartitionView {
     private final PartitionDigester digests;
     private final CachedRowCounter<List<ChunkCount>> counts;
     private final Supplier<UnavailableNodes> unavailable;
+
+    /**
+     * A purge waits for the packs with a member that was removed before this time, Unix ms. It only
+     * schedules the packer, and the purge repeats its query, so it need not be stored.
+     */
+    private volatile long purgedMs;
 
     /**
      * Creates a view.
@@ -101,7 +110,20 @@ public final class ChunkView implements PartitionView {
 
     /** Returns a page of the packs to compact. */
     public PacksResponse packs(FindPacks find) {
-        return open.read(() -> new PackScan(rows).packs(find, horizonMs, unavailable.get()));
+        return open.read(
+                () -> new PackScan(rows).packs(find, horizonMs, purgedMs, unavailable.get()));
+    }
+
+    /** Returns the streams that a purge must wait for. */
+    public RemnantsResponse remnants(FindRemnants find) {
+        return open.readAtomically(() -> {
+            long trimmedMs = Math.min(new PackScan(rows).trimmedMs(), find.purgeMs());
+            long expiredMs = Math.max(find.purgeMs() - horizonMs, trimmedMs);
+            purgedMs = expiredMs;
+            return new RemnantScan(
+                            rows, new RemnantRules(find.purgeMs(), expiredMs, find.leaseEndMs()))
+                    .find(find);
+        });
     }
 
     /** Returns a page of the members of some packs. */

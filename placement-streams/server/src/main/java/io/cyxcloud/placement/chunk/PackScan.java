@@ -16,6 +16,7 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
+import io.cyxcloud.placement.chunk.core.PackFold;
 import io.cyxcloud.placement.chunk.core.UnavailableNodes;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
@@ -41,11 +42,16 @@ final class PackScan {
      * Returns a page of the compaction index. A pack whose placement is not folded yet is skipped.
      *
      * @param horizonMs the history window, in which garbage cannot be freed
+     * @param purgedMs a purge waits for the packs with a member that was removed before this time,
+     *     Unix ms
      */
-    PacksResponse packs(FindPacks find, long horizonMs, UnavailableNodes unavailable) {
+    PacksResponse packs(
+            FindPacks find, long horizonMs, long purgedMs, UnavailableNodes unavailable) {
         long beforeMs = find.beforeMs();
         if (find.reason() == CompactionReason.GARBAGE) {
             beforeMs = Math.min(beforeMs, Math.max(beforeMs - horizonMs, trimmedMs() + 1));
+        } else if (find.reason() == CompactionReason.EXPIRED) {
+            beforeMs = Math.max(beforeMs - horizonMs, purgedMs);
         }
         List<Bytes> keys = new ArrayList<>();
         rows.scan(
@@ -58,7 +64,7 @@ final class PackScan {
             StreamRow row = rows.find(ChunkTables.STREAM, ChunkKeys.stream(stream));
             PackRow pack = row == null ? null : row.pack();
             ChunkRow chunk = rows.find(ChunkView.CHUNK, ChunkKeys.chunk(stream, 0));
-            if (pack != null && chunk != null) {
+            if (row != null && pack != null && chunk != null && PackFold.hasMembers(row)) {
                 ChunkHealthEvaluator.locate(new ChunkId(stream, 0), chunk, unavailable)
                         .ifPresent(at ->
                                 packs.add(
@@ -102,7 +108,7 @@ final class PackScan {
     }
 
     /** Returns the earliest cutoff among the partitions' latest trims, Unix ms; 0 without trims. */
-    private long trimmedMs() {
+    long trimmedMs() {
         List<Long> cutoffs = new ArrayList<>();
         Bytes table = StoreKeys.table('T');
         rows.scan(

@@ -189,6 +189,22 @@ public final class HistoryTables {
         oldestMs = nextMs[0];
     }
 
+    /** Returns whether {@link #purge} has rows left to drop. Scans over earlier tombstones. */
+    boolean hasExpired(long horizonStartMs) {
+        long beforeMs = Math.max(horizonStartMs, time(ObjectKeys.trimmedBefore()));
+        boolean[] found = {false};
+        if (beforeMs > 0) {
+            rows.scan(
+                    ObjectKeys.purgeEntriesBefore(0),
+                    ObjectKeys.purgeEntriesBefore(beforeMs),
+                    (_, _) -> {
+                        found[0] = true;
+                        return false;
+                    });
+        }
+        return found[0];
+    }
+
     /**
      * Returns the log time from which the history is complete in Unix ms, or 0 if nothing was ever
      * purged. It may be later than the configured window implies, because a shorter window may have

@@ -7,16 +7,20 @@ import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.state.UploadRow;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.clock.core.SenderTime;
 import io.cyxcloud.placement.object.core.NotificationDeriver;
@@ -67,6 +71,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private final RecordDecoder<ObjectCommand> commands;
     private final ObjectTables tables;
     private final HistoryTables history;
+    private final ErasureTables erasures;
     private final ClockTable clocks;
     private final SentReferences references;
     private EmittedOffsets.@Nullable Origin lastNotified;
@@ -80,6 +85,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         this.commands = RecordDecoder.strict(Topics.OBJECT_COMMANDS, limits::objectPartitionCount);
         this.tables = new ObjectTables(context.rows());
         this.history = tables.versions().history();
+        this.erasures = new ErasureTables(context.rows());
         this.clocks = new ClockTable(context.rows(), view.open());
         this.references = new SentReferences(context.rows(), limits.chunkPartitionCount());
         context.schedule(
@@ -142,11 +148,9 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private void store(Decided decided, ObjectState after) {
         ObjectCommand command = decided.command();
         long historyMs = decided.clock().historyMs();
-        tables.store(
-                command,
-                decided.before(),
-                after,
-                new CommandTimestamp(historyMs, decided.at().offset(), decided.clock().timeMs()));
+        var at = new CommandTimestamp(historyMs, decided.at().offset(), decided.clock().timeMs());
+        tables.store(command, decided.before(), after, at);
+        storeForErasures(decided, at);
         references.add(decided.streamEvents());
         // Write the time before the rows that depend on it. Readers use the opposite order.
         clocks.store(decided.clock());
@@ -155,9 +159,26 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         }
         history.purge(
                 historyMs - limits.garbage().horizonMs(),
-                command instanceof IdleTick || command instanceof TrimHistory
+                command instanceof IdleTick
+                                || command instanceof TrimHistory
+                                || command instanceof AdvancePurge
                         ? HistoryTables.PURGED_PER_TICK_MAX
                         : HistoryTables.PURGED_PER_COMMAND_MAX);
+    }
+
+    private void storeForErasures(Decided decided, CommandTimestamp at) {
+        UploadRow upload = decided.before().upload();
+        if (upload != null && decided.command() instanceof ForKey command) {
+            DiscardedParts.store(history, command, upload.upload(), decided.streamEvents(), at);
+        }
+        for (ObjectEvent event : decided.events()) {
+            if (event instanceof ObjectErased erased && !erased.bucket().equals(SystemBucket.ID)) {
+                erasures.add(erased, at);
+            }
+        }
+        if (decided.command() instanceof AdvancePurge purge) {
+            erasures.complete(purge.purgedOffset());
+        }
     }
 
     /** Trims and watermarks come last, so that chunk partitions first see the events they cover. */
@@ -167,13 +188,15 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         if (decided.command() instanceof ForKey command) {
             outputs.addAll(notifications(command, decided));
         }
+        long timeMs = decided.clock().timeMs();
         if (decided.command() instanceof TrimHistory) {
-            outputs.add(
-                    trim(
-                            history.trimmedBeforeMs() - decided.clock().row().shiftMs(),
-                            decided.at()));
+            outputs.add(trim(decided, 0));
         }
-        outputs.addAll(watermarks(decided.clock().timeMs(), decided.at()));
+        if (decided.command() instanceof AdvancePurge purge) {
+            outputs.add(trim(decided, Math.min(purge.backedUpMs(), timeMs)));
+            lastWatermarkMs = 0; // A purge does not wait for the next regular watermark.
+        }
+        outputs.addAll(watermarks(timeMs, decided.at()));
         return outputs;
     }
 
@@ -232,10 +255,12 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
                 : NOTIFICATIONS.events(notifications, at);
     }
 
-    private static Output trim(long beforeMs, InputRecord at) {
+    private Output trim(Decided decided, long backedUpMs) {
+        InputRecord at = decided.at();
+        long beforeMs = history.trimmedBeforeMs() - decided.clock().row().shiftMs();
         return STREAM_EVENTS.record(
                 new SinkKey(SinkKey.ALL, RecordKeys.ofText("trimmed-" + at.partition())),
-                new HistoryTrimmed(at.partition(), at.offset(), beforeMs),
+                new HistoryTrimmed(at.partition(), at.offset(), beforeMs, backedUpMs),
                 at.timestampMs(),
                 at.eventId(0));
     }

@@ -19,6 +19,7 @@ import org.apache.kafka.common.utils.Bytes;
  * Builds the keys of the object store; {@link StoreKeys} has the conventions. Sizes are in bytes.
  *
  * <pre>
+ * 'E'  offset(8)                                  erasure that no purge has completed yet
  * 'K'                                             log time's distance from the brokers' clock
  * 'L'  bucket(16)                                 lifecycle configuration
  * 'N'  bucket(16)                                 notification configuration
@@ -31,6 +32,8 @@ import org.apache.kafka.common.utils.Bytes;
  * 'k'  bucket(16) escaped-key until(8) offset(8)  history row, superseded by that command
  * 'l'  bucket(16) escaped-key pack(16) entry(2)   pack entry that a version was relocated from;
  *      version(16)                                the value is its sequence
+ * 'm'  bucket(16) escaped-key upload(16)          streams of the parts that a command discarded
+ *      offset(8)
  * 'n'  bucket(16) escaped-key                     sequence of the null version, if it is in 'v'
  * 'o'  bucket(16) key                             current version, if it is an object; UTF-8, so
  *                                                 scans are in S3 order
@@ -40,7 +43,7 @@ import org.apache.kafka.common.utils.Bytes;
  * 'u'  bucket(16) escaped-key upload(16)          upload
  * 'v'  bucket(16) escaped-key ~sequence(8)        noncurrent versions and delete markers, newest
  *                                                 first
- * 'x'  until(8) row-key                           purge index for 'j', 'k' and 'l'; no value
+ * 'x'  until(8) row-key                           purge index for 'j' to 'm'; no value
  * 'y'                                             history purge cutoff, Unix ms
  * </pre>
  *
@@ -223,6 +226,31 @@ final class ObjectKeys {
         StreamId pack = new StreamId(new UUID(key.getLong(), key.getLong()));
         key.position(key.position() + Short.BYTES);
         return new FormerPack(new VersionId(new UUID(key.getLong(), key.getLong())), pack);
+    }
+
+    static Bytes discardedParts(BucketId bucket, String key, UploadId upload, long offset) {
+        return new KeyBuilder('m')
+                .uuid(bucket.value())
+                .escaped(key)
+                .uuid(upload.value())
+                .number(offset)
+                .key();
+    }
+
+    /** Returns the key prefix of the discarded parts of an object key. */
+    static Bytes discardedPartsOfKey(BucketId bucket, String key) {
+        return new KeyBuilder('m').uuid(bucket.value()).escaped(key).key();
+    }
+
+    /** Extracts the upload from the key of discarded parts. */
+    static UploadId discardedPartsUpload(Bytes row) {
+        ByteBuffer key =
+                ByteBuffer.wrap(row.get(), row.get().length - UUID_BYTES - Long.BYTES, UUID_BYTES);
+        return new UploadId(new UUID(key.getLong(), key.getLong()));
+    }
+
+    static Bytes pendingErasure(long offset) {
+        return new KeyBuilder('E').number(offset).key();
     }
 
     static Bytes erased(BucketId bucket, String key) {

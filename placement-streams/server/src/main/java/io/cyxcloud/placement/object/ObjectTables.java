@@ -6,6 +6,7 @@ import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AbortUpload;
+import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
@@ -82,7 +83,7 @@ public final class ObjectTables {
             case FenceBucket seal -> state(seal, isEmpty(seal.bucket()));
             case UnfenceBucket unseal -> state(unseal, false);
             case ApplyBucketRules apply -> state(apply, false);
-            case IdleTick _, TrimHistory _, ConfirmTime _ -> ObjectState.EMPTY;
+            case IdleTick _, TrimHistory _, AdvancePurge _, ConfirmTime _ -> ObjectState.EMPTY;
         };
     }
 
@@ -153,6 +154,7 @@ public final class ObjectTables {
                     UnfenceBucket _,
                     ApplyBucketRules _,
                     IdleTick _,
+                    AdvancePurge _,
                     ConfirmTime _,
                     TrimHistory _ ->
                     List.of();

@@ -7,8 +7,10 @@ import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.query.ListedUpload;
 import io.cyxcloud.events.query.ListedVersion;
+import io.cyxcloud.events.query.MetadataQuery.FindErasures;
 import io.cyxcloud.events.query.MetadataQuery.FindInlineVersions;
 import io.cyxcloud.events.query.MetadataQuery.FindKeyUses;
+import io.cyxcloud.events.query.MetadataResponse.ErasuresResponse;
 import io.cyxcloud.events.query.MetadataResponse.KeyUsesResponse;
 import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.events.query.MetadataTable;
@@ -140,6 +142,17 @@ public final class ObjectView implements PartitionView {
         return open.readAtomically(() ->
                 tables.versions()
                         .latestTags(bucket, key, past, ClockTable.read(rows).historyMs(timeMs)));
+    }
+
+    /** Returns the erasures that no purge has completed yet. */
+    public ErasuresResponse erasures(FindErasures find) {
+        long logMs = history().logMs();
+        boolean hasExpired =
+                find.checkHistory()
+                        && open.read(() ->
+                                tables.versions().history().hasExpired(rows.timeMs() - horizonMs));
+        return open.readAtomically(
+                () -> new ErasureTables(rows).pending(find.countMax(), logMs, hasExpired));
     }
 
     /** Returns the log time of the key's latest erasure in Unix ms, or 0 if there was none. */

@@ -112,13 +112,15 @@ public final class VersionTables {
                     Set.of(),
                     0,
                     bodies.removed(bucket, key, rowsMax),
-                    bodies.formerPacks(bucket, key, rowsMax));
+                    bodies.formerPacks(bucket, key, rowsMax),
+                    DiscardedParts.load(rows, bucket, key, ErasureDecider.PARTS_MAX + 1));
         }
         if (command instanceof RelocateData relocate) {
             RemovedRow removed = bodies.removed(bucket, key, relocate.version().id());
             return removed == null
                     ? KeyHistory.UNKNOWN
-                    : new KeyHistory(List.of(), Set.of(), 0, List.of(removed), List.of());
+                    : new KeyHistory(
+                            List.of(), Set.of(), 0, List.of(removed), List.of(), List.of());
         }
         return command instanceof CommitObject commit && commit.restoredFromMs() > 0
                 ? new KeyHistory(List.of(), Set.of(), history.erasedMs(bucket, key))

@@ -11,6 +11,7 @@ import io.cyxcloud.events.query.MetadataQuery.FindChunkCounts;
 import io.cyxcloud.events.query.MetadataQuery.FindChunks;
 import io.cyxcloud.events.query.MetadataQuery.FindDigest;
 import io.cyxcloud.events.query.MetadataQuery.FindEntities;
+import io.cyxcloud.events.query.MetadataQuery.FindErasures;
 import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
 import io.cyxcloud.events.query.MetadataQuery.FindHistory;
 import io.cyxcloud.events.query.MetadataQuery.FindIdentityOutcome;
@@ -25,6 +26,7 @@ import io.cyxcloud.events.query.MetadataQuery.FindPackMembers;
 import io.cyxcloud.events.query.MetadataQuery.FindPackedVersions;
 import io.cyxcloud.events.query.MetadataQuery.FindPacks;
 import io.cyxcloud.events.query.MetadataQuery.FindParts;
+import io.cyxcloud.events.query.MetadataQuery.FindRemnants;
 import io.cyxcloud.events.query.MetadataQuery.FindSetting;
 import io.cyxcloud.events.query.MetadataQuery.FindStoredSize;
 import io.cyxcloud.events.query.MetadataQuery.FindUsers;
@@ -170,6 +172,8 @@ public final class QueryService implements MetadataRoute {
                         FindUsers _,
                         FindEntities _,
                         FindObjectAsOf _,
+                        FindErasures _,
+                        FindRemnants _,
                         FindHistory _,
                         FindStoredSize _,
                         FindParts _,
@@ -220,6 +224,7 @@ public final class QueryService implements MetadataRoute {
                         executeObjectQuery(ofObjects, wait);
                 case FindChunks find -> chunks(find, wait);
                 case FindHeldShards find -> heldShards(find, wait);
+                case FindRemnants find -> remnants(find, wait);
                 case RelocationQuery ofPacker -> executeRelocationQuery(ofPacker, wait);
                 case FindDigest find -> digest(find, wait.deadlineNs());
                 case FindChunkCounts find -> counts(find, wait.deadlineNs());
@@ -330,6 +335,7 @@ public final class QueryService implements MetadataRoute {
                     awaitLogTimePast(find.timeMs(), view, wait)
                             ? ObjectResponses.asOf(view, find)
                             : logTimeNotReached(find.timeMs());
+            case FindErasures find -> view.erasures(find);
             case FindHistory _ -> ObjectResponses.history(view);
             case FindStoredSize find -> new StoredSizeResponse(view.size(find.buckets()));
             case ListObjectsAsOf list ->
@@ -411,6 +417,14 @@ public final class QueryService implements MetadataRoute {
         barrier.awaitCaughtUp(view.open(), Topics.PLACEMENTS, wait);
         barrier.awaitCaughtUp(view.shardEvents(), Topics.SHARD_EVENTS, wait);
         return view.heldShards(find.node(), find.from(), find.chunksMax());
+    }
+
+    private MetadataResponse remnants(FindRemnants find, WaitPolicy wait)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        ChunkView view = served.chunk(find.partition());
+        barrier.awaitCaughtUp(view.open(), Topics.PLACEMENTS, wait);
+        barrier.awaitCaughtUp(view.shardEvents(), Topics.SHARD_EVENTS, wait);
+        return view.remnants(find);
     }
 
     /**

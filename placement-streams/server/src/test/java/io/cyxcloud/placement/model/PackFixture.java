@@ -9,6 +9,7 @@ import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
@@ -20,9 +21,12 @@ import io.cyxcloud.events.object.PackShape;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteMethod;
 import io.cyxcloud.events.query.CompactionReason;
+import io.cyxcloud.events.query.MetadataQuery.FindRemnants;
 import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
+import io.cyxcloud.events.query.MetadataResponse.RemnantsResponse;
 import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.RemnantKind;
 import io.cyxcloud.events.query.StoredVersion;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.topic.Topic;
@@ -37,6 +41,7 @@ import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.placement.client.ErasureClient;
 import io.cyxcloud.placement.client.RoutedMetadata;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.object.core.Given;
@@ -48,6 +53,7 @@ import io.cyxcloud.placement.topology.ServedPartitions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +73,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     static final int ENTRY_BYTES = 16;
 
     final Metadata metadata;
+    final ErasureClient erasures;
     final BucketId bucket;
     final FoldTask chunks;
     final List<FoldTask> objects = new ArrayList<>();
@@ -119,6 +126,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                                 CompletableFuture.completedFuture(
                                         apply(partition, new IdleTick(command()))));
         metadata = new RoutedMetadata(queries, this, Duration.ofMinutes(1));
+        erasures = new ErasureClient(queries, Duration.ofMinutes(1));
         bucket = Given.BUCKET;
     }
 
@@ -231,6 +239,27 @@ final class PackFixture implements CommandLog, EndOffsetSource {
             cursor = page.next();
         } while (cursor.size() > 0);
         return packs;
+    }
+
+    /** Returns what a purge that began at a log time waits for. */
+    Map<StreamId, RemnantKind> remnants(long purgeMs) {
+        sweep();
+        Map<StreamId, RemnantKind> found = new HashMap<>();
+        Bytes cursor = Bytes.EMPTY;
+        do {
+            RemnantsResponse page =
+                    erasures.remnants(
+                            new FindRemnants(0, purgeMs, purgeMs + LEASE_MS, List.of(), cursor));
+            page.remnants().forEach(remnant -> found.put(remnant.stream(), remnant.kind()));
+            cursor = page.next();
+        } while (cursor.size() > 0);
+        return found;
+    }
+
+    /** Reports to every partition that the backup has all relocations so far. */
+    void backUp() {
+        long backedUpMs = nowMs;
+        broadcast(() -> new AdvancePurge(command(), backedUpMs, -1));
     }
 
     List<StoredVersion> inlineVersions(long beforeMs) {

@@ -1,7 +1,6 @@
 package io.cyxcloud.placement.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.object.ObjectBody;
@@ -17,6 +16,7 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.query.CompactionReason;
 import io.cyxcloud.events.query.ListedVersion;
+import io.cyxcloud.events.query.RemnantKind;
 import io.cyxcloud.events.query.StoredVersion;
 import io.cyxcloud.events.query.VersionsQuery;
 import io.cyxcloud.events.state.ObjectRow;
@@ -55,8 +55,8 @@ final class PackModelTest {
     private final List<Runnable> delayed = new ArrayList<>();
     private final Set<StreamId> packs = new HashSet<>();
 
-    /** The packs of each version, with the time at which it left them. */
-    private final Map<VersionId, Map<StreamId, Long>> copies = new HashMap<>();
+    /** The packs that each version was ever in. */
+    private final Map<VersionId, Set<StreamId>> copies = new HashMap<>();
 
     private final Set<StreamId> erasedPacks = new HashSet<>();
 
@@ -82,11 +82,18 @@ final class PackModelTest {
             }
         }
         delayed.clear();
-        for (int round = 0; round < 4; round++) {
+        long purgeMs = at.nowMs;
+        for (int round = 0; round < 6; round++) {
+            at.backUp();
+            at.remnants(purgeMs);
             at.compact(at.candidates(CompactionReason.PURGE));
+            at.compact(at.candidates(CompactionReason.EXPIRED));
             at.advance(30);
             assertReadable();
         }
+        assertThat(at.remnants(purgeMs).values())
+                .as("the purge ends, seed %d", seed)
+                .allMatch(RemnantKind.DELETING::equals);
         readEvents();
         assertThat(at.deleted)
                 .as("packs with erased bytes, seed %d", seed)
@@ -114,19 +121,20 @@ final class PackModelTest {
             case 6 -> move(at.inlineVersions(at.nowMs));
             case 7, 8 -> {
                 List<StreamId> due =
-                        at.candidates(List.of(CompactionReason.values()).get(random.nextInt(3)));
+                        at.candidates(List.of(CompactionReason.values()).get(random.nextInt(4)));
                 move(at.metadata.packMembers(due.subList(0, Math.min(due.size(), 3))));
             }
             case 9 -> at.advance(1 + random.nextInt(50));
             case 10 -> restore();
             case 11 -> {
-                switch (random.nextInt(4)) {
+                switch (random.nextInt(5)) {
                     case 0 ->
                             at.broadcast(() ->
                                     new TrimHistory(
                                             at.command(), 20 * PackFixture.MINUTE_MS, "test"));
                     case 1 -> deleteAllVersions(key);
                     case 2 -> at.chunks.restart();
+                    case 3 -> at.backUp();
                     default -> {
                         at.erase(key);
                         samples.removeIf(sample -> sample.key().equals(key));
@@ -226,17 +234,10 @@ final class PackModelTest {
             switch (event) {
                 case ObjectCommitted e -> copied(e.version().id(), e.version().body());
                 case DataRelocated e -> copied(e.version(), e.body());
-                case ObjectErased e -> {
-                    long fromMs = at.metadata.history().fromMs() + 1_000;
-                    for (VersionId version : e.versions()) {
-                        copies.getOrDefault(version, Map.of())
-                                .forEach((pack, leftMs) -> {
-                                    if (leftMs > fromMs) {
-                                        erasedPacks.add(pack);
-                                    }
-                                });
-                    }
-                }
+                case ObjectErased e ->
+                        e.versions()
+                                .forEach(version ->
+                                        erasedPacks.addAll(copies.getOrDefault(version, Set.of())));
                 default -> {}
             }
         }
@@ -246,9 +247,7 @@ final class PackModelTest {
     private void copied(VersionId version, ObjectBody body) {
         if (body instanceof Packed packed) {
             packs.add(packed.pack());
-            Map<StreamId, Long> ofVersion = copies.computeIfAbsent(version, _ -> new HashMap<>());
-            ofVersion.replaceAll((_, leftMs) -> Math.min(leftMs, at.nowMs));
-            ofVersion.put(packed.pack(), Long.MAX_VALUE);
+            copies.computeIfAbsent(version, _ -> new HashSet<>()).add(packed.pack());
         }
     }
 }

@@ -3,20 +3,23 @@ package io.cyxcloud.s3.protocol.core;
 import java.util.regex.Pattern;
 
 /**
- * Sanitizes a request's path and query for logging, so that a logged request cannot be replayed.
+ * Sanitizes a request's path and query for logging, so that a logged request cannot be replayed and
+ * the log holds nothing that an erasure must remove.
  */
 public final class RequestTarget {
     private static final int CHARS_MAX = 1_024;
     private static final String TRUNCATION_MARKER = "...[truncated]";
     private static final Pattern SECRETS =
             Pattern.compile(
-                    "((?:X-Amz-Signature|X-Amz-Security-Token|Signature|-customer-key)=)[^&]*",
+                    "((?:X-Amz-Signature|X-Amz-Security-Token|Signature|-customer-key"
+                            + "|[?&]x-amz-tagging|[?&]x-amz-meta-[^&=?]*+)=)[^&]*",
                     Pattern.CASE_INSENSITIVE);
 
     private RequestTarget() {}
 
     /**
-     * Redacts signatures, tokens and customer keys, and truncates the result to 1,024 characters.
+     * Redacts signatures, tokens, customer keys, tags and the values of user metadata, and
+     * truncates the result to 1,024 characters.
      */
     public static String sanitize(String target) {
         String redacted =

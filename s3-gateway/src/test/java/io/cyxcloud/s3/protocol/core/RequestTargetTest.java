@@ -25,6 +25,12 @@ class RequestTargetTest {
     }
 
     @Test
+    void redactsUserMetadataAndTags() {
+        assertThat(RequestTarget.sanitize("/b/k?X-Amz-Meta-Name=Ada&a=b&x-amz-tagging=born%3D1815"))
+                .isEqualTo("/b/k?X-Amz-Meta-Name=...&a=b&x-amz-tagging=...");
+    }
+
+    @Test
     void truncatesLongTargets() {
         assertThat(RequestTarget.sanitize("/b/" + "k".repeat(2_000)))
                 .hasSize(1_024)

@@ -8,6 +8,7 @@ import io.cyxcloud.events.query.MetadataQuery.FindChunkCounts;
 import io.cyxcloud.events.query.MetadataQuery.FindChunks;
 import io.cyxcloud.events.query.MetadataQuery.FindDigest;
 import io.cyxcloud.events.query.MetadataQuery.FindEntities;
+import io.cyxcloud.events.query.MetadataQuery.FindErasures;
 import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
 import io.cyxcloud.events.query.MetadataQuery.FindHistory;
 import io.cyxcloud.events.query.MetadataQuery.FindIdentityOutcome;
@@ -18,6 +19,7 @@ import io.cyxcloud.events.query.MetadataQuery.FindObjectCounts;
 import io.cyxcloud.events.query.MetadataQuery.FindObjectOutcome;
 import io.cyxcloud.events.query.MetadataQuery.FindOwners;
 import io.cyxcloud.events.query.MetadataQuery.FindParts;
+import io.cyxcloud.events.query.MetadataQuery.FindRemnants;
 import io.cyxcloud.events.query.MetadataQuery.FindSetting;
 import io.cyxcloud.events.query.MetadataQuery.FindStoredSize;
 import io.cyxcloud.events.query.MetadataQuery.FindUsers;
@@ -118,6 +120,8 @@ final class InstanceClient implements AutoCloseable {
                     FindBuckets _,
                     FindUsers _,
                     FindEntities _,
+                    FindErasures _,
+                    FindRemnants _,
                     FindHeldShards _,
                     RelocationQuery _,
                     FindChunkCounts _,

@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>its lease, unless every entry was referenced;
  *   <li>the history window of each removed member that is still in it;
  *   <li>a grace period after the last relocation;
- *   <li>the history window after the last relocation that was not early, so that an imported log
- *       export of that age finds its objects. An erasure cancels this wait.
+ *   <li>after a relocation that was not early, the history window from when its first member was
+ *       removed or left, so that an imported log export finds its objects. An erasure cancels this
+ *       wait.
  * </ul>
  */
 public final class PackFold {
@@ -54,7 +55,8 @@ public final class PackFold {
                 garbageMs(pack, liveBytes, claimedBytes, event.atMs()),
                 pack.erasedMs(),
                 pack.relocatedMs(),
-                pack.relocatedLateMs());
+                pack.relocatedLateMs(),
+                earliest(pack.staleMs(), event.removedMs()));
     }
 
     /**
@@ -84,7 +86,8 @@ public final class PackFold {
                 Math.max(
                         pack.relocatedMs(),
                         isLate || cause == PackRelease.RELOCATED_EARLY ? event.atMs() : 0),
-                Math.max(pack.relocatedLateMs(), isLate ? event.atMs() : 0));
+                Math.max(pack.relocatedLateMs(), isLate ? event.atMs() : 0),
+                earliest(pack.staleMs(), event.atMs()));
     }
 
     /**
@@ -101,15 +104,22 @@ public final class PackFold {
             Map<Integer, HistoryTrimmed> trims,
             GarbageLimits limits) {
         long trimmedMs = pack.ownerCount() > 0 ? -1 : Long.MAX_VALUE;
+        long backedUpMs = trimmedMs;
         for (SourcePosition source : row.sources()) {
             HistoryTrimmed trim = trims.get(source.partition());
             trimmedMs = Math.min(trimmedMs, trim == null ? -1 : trim.beforeMs());
+            backedUpMs = Math.min(backedUpMs, trim == null ? -1 : trim.backedUpMs());
         }
+        boolean isBackedUp = pack.relocatedMs() <= backedUpMs && backedUpMs > 0;
+        // A purge cannot tell whose bytes an uncommitted or trimmed entry holds.
+        boolean isPurged = isBackedUp && (pack.hasUnclaimed() || pack.staleMs() < trimmedMs);
         PackRow trimmed =
                 pack.withTimes(
                         pack.garbageMs(),
-                        pack.relocatedMs() < trimmedMs ? 0 : pack.relocatedMs(),
-                        pack.relocatedLateMs() < trimmedMs ? 0 : pack.relocatedLateMs());
+                        isBackedUp || pack.relocatedMs() < trimmedMs ? 0 : pack.relocatedMs(),
+                        isPurged || pack.relocatedLateMs() < trimmedMs
+                                ? 0
+                                : pack.relocatedLateMs());
         return StreamFold.withNextDueTime(row.withPack(trimmed, removedMs), limits);
     }
 
@@ -129,21 +139,27 @@ public final class PackFold {
             return 0;
         }
         if (reason == CompactionReason.PURGE && pack.erasedMs() > 0) {
-            return row.isOwned() || row.releasedMs() > 0 ? pack.erasedMs() : 0;
+            return hasMembers(row) ? pack.erasedMs() : 0;
         }
-        if (!row.isOwned()) {
-            return 0; // It is deleted within the history window anyway.
-        }
+        long leaseEndMs = pack.hasUnclaimed() && row.placed() ? row.leaseEndMs() : 0;
         return switch (reason) {
             // A compaction has stopped halfway. Whole minutes keep a running one from changing the
             // index with each event.
             case PURGE ->
-                    pack.relocatedMs() > 0
+                    row.isOwned() && pack.relocatedMs() > 0
                             ? (pack.relocatedMs() / MINUTE_MS + 2) * MINUTE_MS
-                            : pack.hasUnclaimed() && row.placed() ? row.leaseEndMs() : 0;
-            case GARBAGE -> pack.garbageMs();
-            case SMALL -> pack.small() ? pack.sinceMs() : 0;
+                            : hasMembers(row) ? leaseEndMs : 0;
+            // A pack without owners is deleted within the history window anyway.
+            case GARBAGE -> row.isOwned() ? pack.garbageMs() : 0;
+            case SMALL -> row.isOwned() && pack.small() ? pack.sinceMs() : 0;
+            // Also without members, because a purge finds the pack through this index.
+            case EXPIRED -> pack.staleMs();
         };
+    }
+
+    /** Returns whether a version or the history may still need an entry of the pack. */
+    public static boolean hasMembers(StreamRow row) {
+        return row.isOwned() || row.releasedMs() > 0;
     }
 
     /** Returns the time at which a pack without owners may be deleted, or 0 for never. */
@@ -155,8 +171,8 @@ public final class PackFold {
             }
             untilMs = row.leaseEndMs() + 1;
         }
-        long historyFromMs =
-                Math.max(row.releasedMs(), pack.erasedMs() > 0 ? 0 : pack.relocatedLateMs());
+        boolean isKeptForExports = pack.erasedMs() == 0 && pack.relocatedLateMs() > 0;
+        long historyFromMs = Math.max(row.releasedMs(), isKeptForExports ? pack.staleMs() : 0);
         if (historyFromMs > 0) {
             untilMs = Math.max(untilMs, historyFromMs + limits.horizonMs());
         }
@@ -169,7 +185,22 @@ public final class PackFold {
         BitSet all = new BitSet();
         all.set(0, event.entryCount());
         return new PackRow(
-                Bytes.copyOf(all.toByteArray()), event.small(), 0, 0, 0, event.atMs(), 0, 0, 0, 0);
+                Bytes.copyOf(all.toByteArray()),
+                event.small(),
+                0,
+                0,
+                0,
+                event.atMs(),
+                0,
+                0,
+                0,
+                0,
+                0);
+    }
+
+    /** Returns the earlier of two times, where 0 means none. */
+    private static long earliest(long aMs, long bMs) {
+        return aMs == 0 || bMs == 0 ? Math.max(aMs, bMs) : Math.min(aMs, bMs);
     }
 
     /** At a third, compaction copies at most two bytes for each one that it frees. */

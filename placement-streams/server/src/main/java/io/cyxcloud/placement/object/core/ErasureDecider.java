@@ -38,6 +38,9 @@ public final class ErasureDecider {
      */
     public static final int ROWS_MAX = 10_000;
 
+    /** The maximum number of discarded parts that one command releases: ten aborted uploads. */
+    public static final int PARTS_MAX = 100_000;
+
     private ErasureDecider() {}
 
     static Decision<ObjectEvent, ObjectReply> erase(
@@ -53,12 +56,19 @@ public final class ErasureDecider {
                                     .formatted(ROWS_MAX)
                             + " wait until the oldest have left the history window");
         }
+        if (history.discardedParts().size() > PARTS_MAX) {
+            return rejected(
+                    Rejection.INVALID_ARGUMENT,
+                    "the key has more than %,d discarded parts: wait until the oldest have left the history window"
+                            .formatted(PARTS_MAX));
+        }
         List<ObjectRow> live = liveObjects(state);
         List<ObjectRow> all = new ArrayList<>(live);
         all.addAll(history.rows());
         history.removed().forEach(removed -> all.add(removed.row()));
         Set<VersionId> named = ids(all.stream().filter(row -> isNamed(row, erase.version())));
-        if (named.isEmpty()) {
+        boolean erasesParts = erase.version() == null && !history.discardedParts().isEmpty();
+        if (named.isEmpty() && !erasesParts) {
             return erase.version() == null
                     ? rejected(Rejection.NO_SUCH_KEY, "the key has no live or historical versions")
                     : rejected(Rejection.NO_SUCH_VERSION, erase.version().text());

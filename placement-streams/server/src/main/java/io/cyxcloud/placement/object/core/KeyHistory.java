@@ -4,6 +4,7 @@ import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.RemovedRow;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,15 +23,20 @@ import org.jspecify.annotations.Nullable;
  * @param removed removed versions with inline or packed bodies: all of them, without inline bytes,
  *     for an erasure, and the named one for a relocation
  * @param formerPacks the packs that the key's versions were relocated from, loaded for erasures
+ * @param discardedParts the parts that did not become part of a version, loaded for erasures
  */
 public record KeyHistory(
         List<ObjectRow> rows,
         Set<VersionId> erased,
         long erasedMs,
         List<RemovedRow> removed,
-        List<FormerPack> formerPacks) {
+        List<FormerPack> formerPacks,
+        List<DiscardedPart> discardedParts) {
     /** A pack that may still hold a copy of a version's bytes. */
     public record FormerPack(VersionId version, StreamId pack) {}
+
+    /** A replaced, omitted or aborted part, whose shards may still exist. */
+    public record DiscardedPart(UploadId upload, StreamId stream) {}
 
     public static final KeyHistory UNKNOWN = new KeyHistory(List.of(), Set.of(), 0);
 
@@ -39,11 +45,12 @@ public record KeyHistory(
         erased = Set.copyOf(erased);
         removed = List.copyOf(removed);
         formerPacks = List.copyOf(formerPacks);
+        discardedParts = List.copyOf(discardedParts);
     }
 
     /** Creates a history without removed or relocated versions. */
     public KeyHistory(List<ObjectRow> rows, Set<VersionId> erased, long erasedMs) {
-        this(rows, erased, erasedMs, List.of(), List.of());
+        this(rows, erased, erasedMs, List.of(), List.of(), List.of());
     }
 
     /** Returns a removed version, or null if it is not loaded. */
@@ -65,7 +72,7 @@ public record KeyHistory(
         List<RemovedRow> updated = new ArrayList<>(removed);
         updated.set(
                 updated.indexOf(old), new RemovedRow(old.row().withBody(body), old.removedMs()));
-        return new KeyHistory(rows, erased, erasedMs, updated, formerPacks);
+        return new KeyHistory(rows, erased, erasedMs, updated, formerPacks, discardedParts);
     }
 
     KeyHistory without(Set<VersionId> erasedIds, long atMs) {
@@ -74,6 +81,7 @@ public record KeyHistory(
                 erasedIds,
                 atMs,
                 removed.stream().filter(one -> !erasedIds.contains(one.row().id())).toList(),
-                formerPacks);
+                formerPacks,
+                discardedParts);
     }
 }

@@ -4,6 +4,7 @@ import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.bucket.DefaultRetention;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AbortUpload;
+import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
@@ -89,7 +90,8 @@ public final class ObjectDecider {
                                             apply.lifecycle(),
                                             apply.notifications()))
                             : Decision.reply(new ObjectAccepted());
-            case IdleTick _, TrimHistory _, ConfirmTime _ -> Decision.reply(new ObjectAccepted());
+            case IdleTick _, TrimHistory _, AdvancePurge _, ConfirmTime _ ->
+                    Decision.reply(new ObjectAccepted());
             case ForKey forKey -> decideForKey(state, forKey, logMs);
         };
     }

@@ -109,6 +109,7 @@ public final class StreamReferences {
                         releaseParts(aborted.upload(), parts, Set.of(), position, derived);
                 case ObjectErased erased -> {
                     releaseErased(before, erased, position, derived);
+                    releaseDiscardedParts(before, position, derived);
                     PackReferences.erase(before, erased, position, derived);
                 }
                 case DataRelocated moved -> {
@@ -198,6 +199,33 @@ public final class StreamReferences {
                                                         position.timeMs(),
                                                         true))));
         derived.addAll(released);
+    }
+
+    /**
+     * Releases the discarded parts of all uploads, whichever versions are erased, because no
+     * request can read them. A part that a delayed retry has committed again is not discarded.
+     */
+    private static void releaseDiscardedParts(
+            ObjectState before, CommandPosition position, List<StreamEvent> derived) {
+        Set<StreamId> seen = new HashSet<>();
+        before.history().rows().forEach(row -> seen.addAll(streamsOf(row)));
+        for (VersionRow version : before.versions()) {
+            if (version instanceof ObjectRow row) {
+                seen.addAll(streamsOf(row));
+            }
+        }
+        for (KeyHistory.DiscardedPart part : before.history().discardedParts()) {
+            if (seen.add(part.stream())) {
+                derived.add(
+                        new StreamReleased(
+                                part.stream(),
+                                OwnerId.of(part.upload()),
+                                position.partition(),
+                                position.offset(),
+                                position.timeMs(),
+                                true));
+            }
+        }
     }
 
     private static OwnerId ownerOf(ObjectRow row) {

@@ -2,7 +2,6 @@ package io.cyxcloud.placement.object.core;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
@@ -22,8 +21,10 @@ import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class StreamReferencesTest {
@@ -166,5 +167,32 @@ class StreamReferencesTest {
         assertThat(complete(Given.part(1, 11, PART_BYTES)))
                 .containsExactlyInAnyOrder(released(5, version(5)), released(12, upload()));
         assertThat(commit(6)).containsExactly(released(11, upload()), referenced(6, version(6), 1));
+    }
+
+    @Test
+    void erasureReleasesDiscardedPartsUnlessAnotherVersionUsesThem() {
+        start();
+        var _ = part(1, 11);
+        var _ = complete(Given.part(1, 11, PART_BYTES));
+        ObjectRow past = requireNonNull(state.row());
+        var _ = commit(2);
+        List<KeyHistory.DiscardedPart> parts =
+                Stream.of(11, 12)
+                        .map(id ->
+                                new KeyHistory.DiscardedPart(
+                                        Given.upload(1), new StreamId(Given.id(id))))
+                        .toList();
+        state =
+                state.withHistory(
+                        new KeyHistory(List.of(past), Set.of(), 0, List.of(), List.of(), parts));
+        VersionName current = new VersionName.ExactVersion(0, requireNonNull(state.row()).id());
+
+        assertThat(when(new EraseObject(Given.command(3), Given.BUCKET, "k", current, "me", false)))
+                .containsExactly(
+                        released(2, version(2)),
+                        new StreamReleased(
+                                new StreamId(Given.id(2)), version(2), 3, 77, 5_000, true),
+                        new StreamReleased(
+                                new StreamId(Given.id(12)), upload(), 3, 77, 5_000, true));
     }
 }

@@ -1,0 +1,40 @@
+package io.cyxcloud.events.purge;
+
+/**
+ * Events of {@code cyx.erasures}. They coordinate purges; the pending erasures themselves are rows
+ * of the object partitions.
+ */
+public sealed interface PurgeEvent {
+    /** An operator wants a purge to begin now. */
+    record PurgeRequested(String requestedBy) implements PurgeEvent {}
+
+    /**
+     * The running purge is waiting.
+     *
+     * @param waitingFor human-readable cause
+     */
+    record PurgeWaiting(String waitingFor) implements PurgeEvent {}
+
+    /** Every metadata instance must remove deleted rows from its files. */
+    record StorePurgeRequested() implements PurgeEvent {}
+
+    /**
+     * A metadata instance has state on a disk.
+     *
+     * @param directoryId identifies its data directory
+     * @param purgedOffset it has carried out the store purge requests up to this offset; -1 for
+     *     none
+     */
+    record InstanceReported(String name, String directoryId, long purgedOffset)
+            implements PurgeEvent {}
+
+    /** An operator states that the disk of a metadata instance no longer exists. */
+    record InstanceForgotten(String name) implements PurgeEvent {}
+
+    /**
+     * A purge is complete.
+     *
+     * @param requestOffset it began after the requests up to this offset; -1 for none
+     */
+    record PurgeFinished(long requestOffset, long erasureCount) implements PurgeEvent {}
+}

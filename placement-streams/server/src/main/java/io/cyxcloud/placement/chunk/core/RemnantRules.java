@@ -1,0 +1,69 @@
+package io.cyxcloud.placement.chunk.core;
+
+import io.cyxcloud.events.query.RemnantKind;
+import io.cyxcloud.events.state.PackRow;
+import io.cyxcloud.events.state.StreamPhase;
+import io.cyxcloud.events.state.StreamRow;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which streams a purge must wait for: all that may hold bytes which could no longer be
+ * read when it began. Times are log time in Unix ms.
+ *
+ * @param purgeMs when the purge began
+ * @param expiredMs versions that were removed before this time had left the history by then
+ * @param leaseEndMs uncommitted data counts if its lease ends by this time. That includes every
+ *     pack, which may hold a copy of any object, but no long upload.
+ */
+public record RemnantRules(long purgeMs, long expiredMs, long leaseEndMs) {
+    /**
+     * Returns whether a stream is in the index of suspects. Other remnants are found by their due
+     * time or as expired packs.
+     */
+    public static boolean isSuspect(@Nullable StreamRow row) {
+        if (row == null) {
+            return false;
+        }
+        PackRow pack = row.pack();
+        return switch (row.phase()) {
+            case KEPT -> pack != null && (pack.erasedMs() > 0 || pack.hasUnclaimed());
+            case RELEASED -> true;
+            case GONE -> false;
+        };
+    }
+
+    /**
+     * Returns why the purge must wait for a stream, or null if it need not.
+     *
+     * @param watermarkMs the log time that all object partitions have reached
+     */
+    public @Nullable RemnantKind classify(StreamRow row, long watermarkMs) {
+        if (row.phase() != StreamPhase.KEPT) {
+            return row.phase() == StreamPhase.RELEASED && !row.isOwned()
+                    ? RemnantKind.DELETING
+                    : null;
+        }
+        boolean isUncommitted =
+                StreamFold.awaitsCommit(row)
+                        && row.placed()
+                        && row.leaseEndMs() > 0
+                        && row.leaseEndMs() <= leaseEndMs;
+        if (isUncommitted && row.leaseEndMs() >= watermarkMs) {
+            return RemnantKind.LEASED;
+        }
+        PackRow pack = row.pack();
+        if (pack == null) {
+            boolean isExpired =
+                    !row.isOwned() && !row.sources().isEmpty() && row.releasedMs() < expiredMs;
+            return isUncommitted || isExpired ? RemnantKind.RETAINED : null;
+        }
+        boolean isErased = pack.erasedMs() > 0 && pack.sinceMs() <= purgeMs;
+        boolean isExpired = pack.staleMs() > 0 && pack.staleMs() < expiredMs;
+        if (!isUncommitted && !isErased && !isExpired) {
+            return null;
+        }
+        return row.isOwned() || row.releasedMs() >= Math.max(1, expiredMs)
+                ? RemnantKind.SHARED
+                : RemnantKind.RETAINED;
+    }
+}

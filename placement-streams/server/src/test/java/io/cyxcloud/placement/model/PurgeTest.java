@@ -1,0 +1,144 @@
+package io.cyxcloud.placement.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import io.cyxcloud.events.object.ObjectBody.Packed;
+import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
+import io.cyxcloud.events.query.CompactionReason;
+import io.cyxcloud.events.query.MetadataQuery.FindRemnants;
+import io.cyxcloud.events.query.MetadataResponse.ErasuresResponse;
+import io.cyxcloud.events.query.RemnantKind;
+import io.cyxcloud.events.query.StoredVersion;
+import io.cyxcloud.events.state.ErasureRow;
+import io.cyxcloud.events.value.StreamId;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * What a purge waits for, and what it hastens. The history window is 5 hours and a lease 1 hour.
+ */
+final class PurgeTest {
+    private final PackFixture at;
+
+    PurgeTest(@TempDir Path directory) {
+        at = new PackFixture(directory);
+    }
+
+    @Test
+    void erasuresArePendingUntilAPurgeCompletesThem() {
+        for (int i = 0; i < 8; i++) {
+            at.put("k" + i, at.inline(), 0);
+            at.erase("k" + i);
+        }
+        at.erase("missing");
+        List<ErasuresResponse> begun = pending();
+        assertThat(begun.stream().mapToLong(ErasuresResponse::count).sum()).isEqualTo(8);
+        at.put("late", at.inline(), 0);
+        at.erase("late");
+
+        Iterator<ErasuresResponse> partitions = begun.iterator();
+        at.broadcast(() -> new AdvancePurge(at.command(), 0, partitions.next().lastOffset()));
+
+        assertThat(pending())
+                .flatExtracting(ErasuresResponse::oldest)
+                .extracting(ErasureRow::key)
+                .containsExactly("late");
+        assertThat(pending().stream().mapToLong(ErasuresResponse::count).sum()).isEqualTo(1);
+    }
+
+    @Test
+    void anErasedPackGoesAsSoonAsTheBackupHasItsRelocations() {
+        StreamId pack = at.putPack("secret", "neighbour");
+        at.putPack("unrelated");
+        at.erase("secret");
+        long purgeMs = at.nowMs;
+        at.backUp();
+        assertThat(at.remnants(purgeMs)).isEqualTo(Map.of(pack, RemnantKind.SHARED));
+
+        long staleBackupMs = at.nowMs;
+        at.compact(at.candidates(CompactionReason.PURGE));
+        at.broadcast(() -> new AdvancePurge(at.command(), staleBackupMs, -1));
+        assertThat(at.remnants(purgeMs)).isEqualTo(Map.of(pack, RemnantKind.RETAINED));
+
+        at.backUp();
+        assertThat(at.remnants(purgeMs)).isEqualTo(Map.of(pack, RemnantKind.DELETING));
+        assertThat(at.deleted).containsExactly(pack);
+    }
+
+    @Test
+    void aPurgeWaitsForThePacksOfAnInterruptedPacker() {
+        at.put("secret", at.inline(), 0);
+        at.put("neighbour", at.inline(), 0);
+        at.advance(20);
+        List<StoredVersion> versions = at.inlineVersions(Long.MAX_VALUE);
+        StreamId unused = ((Packed) at.repack(versions).getFirst().body()).pack();
+        List<RelocateData> moves = at.repack(versions);
+        StreamId halfUsed = ((Packed) moves.getFirst().body()).pack();
+        at.erase("secret");
+        at.metadata.relocate(moves);
+        long purgeMs = at.nowMs;
+        at.backUp();
+        assertThat(at.remnants(purgeMs))
+                .isEqualTo(Map.of(unused, RemnantKind.LEASED, halfUsed, RemnantKind.LEASED));
+
+        at.advance(61);
+        at.compact(at.candidates(CompactionReason.PURGE));
+        at.backUp();
+
+        assertThat(at.sweep()).containsExactlyInAnyOrder(unused, halfUsed);
+    }
+
+    @Test
+    void aPackWithOneExpiredMemberIsCompactedAndNotKeptForAnotherWindow() {
+        StreamId pack = at.putPack("a", "b", "c", "d", "e");
+        at.delete("a");
+        at.advance(299);
+        assertThat(at.candidates(CompactionReason.EXPIRED)).isEmpty();
+        at.advance(2);
+        assertThat(at.candidates(CompactionReason.GARBAGE)).isEmpty();
+
+        at.compact(at.candidates(CompactionReason.EXPIRED));
+        at.advance(20);
+
+        assertThat(at.deleted).containsExactly(pack);
+        assertThat(at.candidates(CompactionReason.EXPIRED)).isEmpty();
+    }
+
+    @Test
+    void aPurgeMakesPacksWithTrimmedMembersDue() {
+        StreamId pack = at.putPack("a", "b", "c", "d", "e");
+        at.advance(20);
+        at.delete("a");
+        at.broadcast(() -> new TrimHistory(at.command(), 0, "test"));
+        assertThat(at.candidates(CompactionReason.EXPIRED)).isEmpty();
+
+        assertThat(at.remnants(at.nowMs)).isEqualTo(Map.of(pack, RemnantKind.SHARED));
+        at.compact(at.candidates(CompactionReason.EXPIRED));
+        at.backUp();
+
+        assertThat(at.sweep()).containsExactly(pack);
+    }
+
+    @Test
+    void aScanInPagesFindsEveryRemnant() {
+        Set<StreamId> packs = new HashSet<>();
+        for (int i = 0; i < FindRemnants.STREAMS_MAX + 10; i++) {
+            packs.add(at.pack(1).getFirst().pack());
+        }
+        packs.add(at.putPack("secret", "neighbour"));
+        at.erase("secret");
+
+        assertThat(at.remnants(at.nowMs).keySet()).isEqualTo(packs);
+    }
+
+    private List<ErasuresResponse> pending() {
+        return at.erasures.pending(PackFixture.OBJECT_PARTITIONS, 1, true);
+    }
+}
