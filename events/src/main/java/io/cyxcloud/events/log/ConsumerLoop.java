@@ -1,10 +1,12 @@
 package io.cyxcloud.events.log;
 
+import io.cyxcloud.events.topic.ArchivedTopics;
 import io.cyxcloud.events.topic.Topic;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -12,6 +14,8 @@ import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +52,16 @@ public final class ConsumerLoop implements AutoCloseable {
         }
     }
 
+    /** Where a group without committed offsets starts. */
+    public enum Start {
+        /** At the first record in the archive. */
+        ARCHIVE,
+        /** At the first record in Kafka. */
+        KAFKA
+    }
+
+    private record History(@Nullable LogArchive archive, Start start) {}
+
     /** Three session timeouts. A rebalance waits one of them for a killed member. */
     static final Duration JOIN_TIMEOUT = Duration.ofMillis(3L * KafkaAccess.SESSION_MS);
 
@@ -62,6 +76,7 @@ public final class ConsumerLoop implements AutoCloseable {
     private final List<String> topics;
     private final Supplier<Consumer<byte[], byte[]>> consumers;
     private final Function<Consumer<byte[], byte[]>, Handler> handlers;
+    private final @Nullable History history;
     private final LongSupplier nanoTime;
     private final RestartBackoff backoff;
     private final Thread thread;
@@ -92,7 +107,31 @@ public final class ConsumerLoop implements AutoCloseable {
             Supplier<Consumer<byte[], byte[]>> consumers,
             Function<Consumer<byte[], byte[]>, Handler> handlers,
             LongSupplier nanoTime) {
+        this(name, topics, consumers, handlers, null, nanoTime);
+    }
+
+    /**
+     * Starts a loop whose group reads on from {@link KafkaAccess#archive} when it is behind the
+     * beginning of the log. Records that are in neither are passed to {@link SkippedOffsets}.
+     *
+     * @param group the group's name, as for {@link KafkaAccess#groupConsumer}
+     */
+    public static ConsumerLoop history(String name, Topic<?> topic, KafkaAccess kafka, String group, Start start,
+            Function<Consumer<byte[], byte[]>, Handler> handlers) {
+        return new ConsumerLoop(name, List.of(topic),
+                () -> kafka.groupConsumer(group, Map.of(ArchiveFallback.RESET, ArchiveFallback.NONE)),
+                handlers, new History(kafka.archive(), start), System::nanoTime);
+    }
+
+    private ConsumerLoop(
+            String name,
+            Collection<? extends Topic<?>> topics,
+            Supplier<Consumer<byte[], byte[]>> consumers,
+            Function<Consumer<byte[], byte[]>, Handler> handlers,
+            @Nullable History history,
+            LongSupplier nanoTime) {
         this.name = name;
+        this.history = history;
         this.topics = topics.stream().map(Topic::name).toList();
         this.consumers = consumers;
         this.handlers = handlers;
@@ -157,7 +196,7 @@ public final class ConsumerLoop implements AutoCloseable {
                 consumer.subscribe(topics, this);
             }
             while (setWakeable(consumer)) {
-                ConsumerRecords<byte[], byte[]> records = consumer.poll(handler.pollTimeout());
+                ConsumerRecords<byte[], byte[]> records = nextBatch();
                 if (!setWakeable(null)) {
                     return;
                 }
@@ -170,6 +209,30 @@ public final class ConsumerLoop implements AutoCloseable {
                 }
                 handler.onRecords(records);
             }
+        }
+
+        private ConsumerRecords<byte[], byte[]> nextBatch() {
+            if (history == null) {
+                return consumer.poll(handler.pollTimeout());
+            }
+            var fallback = new ArchiveFallback(consumer, history.archive(), "consumer " + name, "earliest");
+            try {
+                return consumer.poll(handler.pollTimeout());
+            } catch (OffsetOutOfRangeException e) {
+                return fallback.recover(e);
+            } catch (NoOffsetForPartitionException e) {
+                Map<TopicPartition, Long> starts =
+                        history.start() == Start.ARCHIVE
+                                ? fallback.beginningOffsets(e.partitions())
+                                : consumer.beginningOffsets(e.partitions());
+                // A topic that never expires is read from 0, so that a missing archive is reported.
+                starts.forEach((partition, start) -> consumer.seek(partition, expires(partition) ? start : 0));
+                return ConsumerRecords.empty();
+            }
+        }
+
+        private static boolean expires(TopicPartition partition) {
+            return ArchivedTopics.find(partition.topic()).map(ArchivedTopics::expires).orElse(true);
         }
 
         /** A member without partitions differs from a joining one only by its heartbeats. */

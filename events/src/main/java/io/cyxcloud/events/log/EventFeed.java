@@ -2,6 +2,7 @@ package io.cyxcloud.events.log;
 
 import io.cyxcloud.events.codec.Decoded;
 import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.codec.Redactor;
 import io.cyxcloud.events.codec.UnknownSchemaException;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
@@ -9,19 +10,22 @@ import io.cyxcloud.events.value.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads committed records from several topics, starting at a given time and optionally filtered by
- * key. Uses no consumer group and skips foreign records. Needs one connection and {@link
+ * key. Uses no consumer group, skips foreign records, and reads as {@link LogReader#history} does. Needs one connection and {@link
  * #BYTES_MAX} of memory.
  *
  * <p>One thread calls {@link #run} or {@link #drain}. Any thread may call {@link #close}.
@@ -34,6 +38,7 @@ public final class EventFeed implements AutoCloseable {
 
     private final Map<String, Topic<?>> topics = new HashMap<>();
     private final Map<Topic<?>, RecordDecoder<?>> decoders = new HashMap<>();
+    private final Map<TopicPartition, Long> times = new HashMap<>();
     private final LogReader reader;
     private final @Nullable Set<Bytes> keys;
 
@@ -60,6 +65,11 @@ public final class EventFeed implements AutoCloseable {
         /** Returns the record timestamp, Unix ms. */
         public long timestampMs() {
             return record.timestamp();
+        }
+
+        /** Returns whether the record is from the archive, and lacks some of its original fields. */
+        public boolean isRedacted() {
+            return Redactor.isRedacted(record.headers());
         }
 
         /**
@@ -106,8 +116,7 @@ public final class EventFeed implements AutoCloseable {
             decoders.put(topic, RecordDecoder.lenient(topic, () -> partitionCount(topic)));
         }
         this.reader =
-                new LogReader(
-                        kafka,
+                LogReader.history(kafka, "the " + this,
                         Map.of(
                                 "auto.offset.reset",
                                 "earliest",
@@ -126,7 +135,6 @@ public final class EventFeed implements AutoCloseable {
     }
 
     private void seekToStart(KafkaAccess kafka, Map<Topic<?>, Long> sinceMs) {
-        Map<TopicPartition, Long> times = new HashMap<>();
         sinceMs.forEach((topic, since) ->
                 partitions(partitionCount(topic))
                         .forEach(p -> times.put(new TopicPartition(topic.name(), p), since)));
@@ -135,6 +143,37 @@ public final class EventFeed implements AutoCloseable {
         Map<TopicPartition, Long> offsets = new HashMap<>(reader.endOffsets(times.keySet()));
         offsets.putAll(RecordCursor.offsetsSince(kafka, reader, times));
         reader.seek(offsets);
+    }
+
+    /**
+     * Returns the topics from which records since the feed's start time may have been deleted,
+     * because a partition no longer has its first record nor any record before that time.
+     */
+    public Set<Topic<?>> incompleteTopics() {
+        Map<TopicPartition, Long> truncated = new HashMap<>(reader.beginningOffsets(times.keySet()));
+        truncated.values().removeIf(beginning -> beginning == 0);
+        truncated.replaceAll((_, _) -> 0L);
+        Map<TopicPartition, OffsetAndTimestamp> oldest = reader.offsetsForTimes(truncated);
+        Set<Topic<?>> incomplete = new HashSet<>();
+        for (TopicPartition partition : truncated.keySet()) {
+            OffsetAndTimestamp first = oldest.get(partition);
+            if (first == null || first.timestamp() >= times.getOrDefault(partition, 0L)) {
+                incomplete.add(Objects.requireNonNull(topics.get(partition.topic())));
+            }
+        }
+        return incomplete;
+    }
+
+    /**
+     * Moves the topics that start at time 0 to offset 0, and returns the feed. Reading then throws
+     * {@link LogGapException} if any of their records is missing.
+     */
+    public EventFeed requireComplete() {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        times.forEach((partition, sinceMs) -> offsets.put(partition, sinceMs == 0 ? 0 : reader.position(partition)));
+        reader.seek(offsets);
+        reader.requireComplete(partition -> times.getOrDefault(partition, 0L) == 0);
+        return this;
     }
 
     private int partitionCount(Topic<?> topic) {

@@ -2,16 +2,18 @@ package io.cyxcloud.events.log;
 
 import io.cyxcloud.events.codec.Decoded;
 import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.codec.Redactor;
 import io.cyxcloud.events.codec.UnknownSchemaException;
 import io.cyxcloud.events.topic.Topic;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * Reads the committed records of all partitions of one topic, from its beginning or its current
- * end. Uses no consumer group. One thread calls {@link #run}; any thread may call {@link #close}.
+ * end. Uses no consumer group. It reads as {@link LogReader#history} does, so with an archive the beginning is that of the archive. One thread calls {@link #run}; any thread may call {@link #close}.
  */
 public final class EventTail<T> implements AutoCloseable {
     /** The start position. */
@@ -23,6 +25,11 @@ public final class EventTail<T> implements AutoCloseable {
     /** Receives records on the reading thread, in offset order within each partition. */
     public interface Sink<T> {
         void accept(LogPosition position, long timestampMs, T value);
+
+        /** Called instead of {@link #accept} for a redacted record from the archive. */
+        default void redacted(LogPosition position, long timestampMs, T value) {
+            accept(position, timestampMs, value);
+        }
 
         /** Called instead of {@link #accept} for a foreign record. The default skips it. */
         default void quarantined(LogPosition position, long timestampMs, String reason) {}
@@ -36,8 +43,7 @@ public final class EventTail<T> implements AutoCloseable {
         this.topic = topic;
 
         this.reader =
-                new LogReader(
-                        kafka.withShortTimeout(),
+                LogReader.history(kafka.withShortTimeout(), "the tail of " + topic,
                         Map.of(
                                 "auto.offset.reset",
                                 from == From.NOW ? "latest" : "earliest",
@@ -68,6 +74,21 @@ public final class EventTail<T> implements AutoCloseable {
      */
     public boolean topicExists() {
         return !reader.assignment().isEmpty();
+    }
+
+    /**
+     * Moves the tail to offset 0, and returns it. Reading then throws {@link LogGapException} if any
+     * record is missing. For consumers that fold the whole topic.
+     */
+    public EventTail<T> requireComplete() {
+        reader.requireComplete(_ -> true);
+        reader.seek(reader.assignment().stream().collect(Collectors.toMap(partition -> partition, _ -> 0L)));
+        return this;
+    }
+
+    /** Returns whether the tail is at offset 0 in every partition. */
+    public boolean isAtOrigin() {
+        return reader.assignment().stream().allMatch(partition -> reader.position(partition) == 0);
     }
 
     /** Makes this tail decode as in {@link RecordDecoder#withApicurio}, and returns it. */
@@ -105,6 +126,7 @@ public final class EventTail<T> implements AutoCloseable {
 
         LogPosition position = new LogPosition(record.partition(), record.offset());
         switch (decoder.classify(record)) {
+            case Decoded.Valid<T> valid when Redactor.isRedacted(record.headers()) -> sink.redacted(position, record.timestamp(), valid.value());
             case Decoded.Valid<T> valid -> sink.accept(position, record.timestamp(), valid.value());
             case Decoded.Foreign<T> foreign ->
                     sink.quarantined(position, record.timestamp(), foreign.reason());

@@ -5,18 +5,23 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads chosen partitions on the calling thread, without a consumer group. Use {@link ConsumerLoop}
@@ -38,10 +43,11 @@ public final class LogReader implements AutoCloseable {
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
     private final Consumer<byte[], byte[]> consumer;
+    private final @Nullable ArchiveFallback fallback;
     private volatile boolean stopped;
 
     /**
-     * Opens a reader of committed records.
+     * Opens a reader of committed records that reads only Kafka.
      *
      * @param overrides additional consumer properties, which take precedence
      */
@@ -51,7 +57,33 @@ public final class LogReader implements AutoCloseable {
 
     /** Takes ownership of a consumer that has no subscription. */
     public LogReader(Consumer<byte[], byte[]> consumer) {
+        this(consumer, null);
+    }
+
+    private LogReader(Consumer<byte[], byte[]> consumer, @Nullable ArchiveFallback fallback) {
         this.consumer = consumer;
+        this.fallback = fallback;
+    }
+
+    /**
+     * Opens a reader of committed records that reads {@link KafkaAccess#archive} and Kafka as one
+     * sequence, and passes records that are in neither to {@link SkippedOffsets}. Each partition
+     * must be positioned with {@link #seek}. Methods may throw {@link ArchiveUnavailableException}.
+     *
+     * @param name names the reader in the report of a gap
+     * @param overrides additional consumer properties; {@code auto.offset.reset} (default {@code
+     *     none}) applies only to a position after the end of the log
+     */
+    public static LogReader history(KafkaAccess kafka, String name, Map<String, ?> overrides) {
+        Map<String, Object> all = new HashMap<>(overrides);
+        Object reset = all.put(ArchiveFallback.RESET, ArchiveFallback.NONE);
+        Consumer<byte[], byte[]> consumer = kafka.reader(all);
+        return new LogReader(consumer, new ArchiveFallback(consumer, kafka.archive(), name, reset == null ? ArchiveFallback.NONE : reset.toString()));
+    }
+
+    /** Makes a {@link #history} reader throw {@link LogGapException} at a gap in these partitions. */
+    public void requireComplete(Predicate<TopicPartition> partitions) {
+        Objects.requireNonNull(fallback, "not a reader of history").requireComplete(partitions);
     }
 
     /** Returns the partitions of a topic; empty if the topic does not exist. */
@@ -62,7 +94,7 @@ public final class LogReader implements AutoCloseable {
     }
 
     public Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions) {
-        return consumer.beginningOffsets(partitions);
+        return fallback == null ? consumer.beginningOffsets(partitions) : fallback.beginningOffsets(partitions);
     }
 
     /** Returns the last stable offsets, or the high watermarks with {@code read_uncommitted}. */
@@ -80,6 +112,9 @@ public final class LogReader implements AutoCloseable {
         Map<TopicPartition, OffsetAndTimestamp> found =
                 new HashMap<>(consumer.offsetsForTimes(times));
         found.values().removeIf(first -> first == null);
+        if (fallback != null) { // Second, so that a truncation in between hides nothing.
+            found.putAll(fallback.offsetsForTimes(times));
+        }
         return found;
     }
 
@@ -101,7 +136,15 @@ public final class LogReader implements AutoCloseable {
 
     /** Returns the offset of the next record to read. */
     public long position(TopicPartition partition) {
-        return consumer.position(partition);
+        try {
+            return consumer.position(partition);
+        } catch (LogTruncationException e) {
+            if (fallback == null) {
+                throw e;
+            }
+            fallback.recoverLostTail(e);
+            return consumer.position(partition);
+        }
     }
 
     /** Returns the offsets still to read according to the last fetch; empty before the first. */
@@ -111,7 +154,14 @@ public final class LogReader implements AutoCloseable {
 
     /** Returns the next records, or none after half a second. */
     public ConsumerRecords<byte[], byte[]> nextBatch() {
-        return consumer.poll(POLL_TIMEOUT);
+        try {
+            return consumer.poll(POLL_TIMEOUT);
+        } catch (OffsetOutOfRangeException e) {
+            if (fallback == null) {
+                throw e;
+            }
+            return fallback.recover(e);
+        }
     }
 
     /** Reads at least to the current end offsets. Reading can continue afterwards. */

@@ -4,8 +4,10 @@ import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.value.Bytes;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.record.TimestampType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,9 +33,21 @@ public record LoggedRecord(
      * @throws io.cyxcloud.events.codec.UnknownSchemaException if newer software wrote the record
      */
     public <T> Optional<T> read(RecordDecoder<T> decoder) {
+        return decoder.read(partition, offset, array(key), array(value), kafkaHeaders());
+    }
+
+    /** Returns the record as a consumer of the topic with this name on the brokers receives it. */
+    ConsumerRecord<byte[], byte[]> toConsumerRecord(String name) {
+        return new ConsumerRecord<>(name, partition, offset, timestampMs, TimestampType.CREATE_TIME,
+                key == null ? ConsumerRecord.NULL_SIZE : key.size(),
+                value == null ? ConsumerRecord.NULL_SIZE : value.size(),
+                array(key), array(value), kafkaHeaders(), Optional.empty());
+    }
+
+    private Headers kafkaHeaders() {
         Headers kafkaHeaders = new RecordHeaders();
         headers.forEach(header -> kafkaHeaders.add(header.name(), array(header.value())));
-        return decoder.read(partition, offset, array(key), array(value), kafkaHeaders);
+        return kafkaHeaders;
     }
 
     private static byte @Nullable [] array(@Nullable Bytes content) {

@@ -44,6 +44,8 @@ import io.cyxcloud.cli.transfer.MakeBucketCommand;
 import io.cyxcloud.cli.transfer.MirrorCommand;
 import io.cyxcloud.cli.transfer.RemoveCommand;
 import io.cyxcloud.cli.users.UserCommand;
+import io.cyxcloud.events.log.ArchiveUnavailableException;
+import io.cyxcloud.events.log.LogGapException;
 import io.cyxcloud.server.config.ConfigException;
 import io.cyxcloud.server.error.OperatorException;
 import java.io.PrintWriter;
@@ -225,7 +227,7 @@ public final class CyxCloud {
             }
         }
         boolean expected =
-                failure instanceof OperatorException || failure instanceof ConfigException;
+                failure instanceof OperatorException || failure instanceof ConfigException || failure instanceof LogGapException || failure instanceof ArchiveUnavailableException;
         err.println(
                 "cyxcloud: "
                         + (expected ? failure.getMessage() : firstLine(failure))

@@ -12,8 +12,6 @@ import io.cyxcloud.s3.inventory.core.InventorySchedule.DueReport;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -51,10 +49,7 @@ public final class InventoryDelivery implements AutoCloseable {
 
         this.writer = writer;
         this.loop =
-                new ConsumerLoop(
-                        "inventories",
-                        List.of(Topics.BUCKET_EVENTS),
-                        () -> kafka.groupConsumer(GROUP, Map.of()),
+                ConsumerLoop.history("inventories", Topics.BUCKET_EVENTS, kafka, GROUP, ConsumerLoop.Start.ARCHIVE,
                         Scheduler::new);
     }
 

@@ -13,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -58,11 +57,8 @@ public final class LogDelivery implements AutoCloseable {
 
         this.objects = objects;
         this.flushInterval = flushInterval;
-        this.loop =
-                new ConsumerLoop(
-                        "bucket-logs",
-                        List.of(Topics.ACCESS_LOG),
-                        () -> kafka.groupConsumer(GROUP, Map.of()),
+        // After a recovery the group has no offsets, and must not deliver the archive again.
+        this.loop = ConsumerLoop.history("bucket-logs", Topics.ACCESS_LOG, kafka, GROUP, ConsumerLoop.Start.KAFKA,
                         Batcher::new);
     }
 

@@ -9,7 +9,6 @@ import io.cyxcloud.events.topic.Topics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -54,10 +53,7 @@ final class TargetFeed implements AutoCloseable {
         this.deliveries = new NotificationDeliverer(target, region, backoff);
         this.deliverer = Executors.newSingleThreadExecutor(Thread.ofVirtual().factory());
         this.loop =
-                new ConsumerLoop(
-                        "notifications-" + name,
-                        List.of(Topics.NOTIFICATIONS),
-                        () -> kafka.groupConsumer(GROUP_PREFIX + name, Map.of()),
+                ConsumerLoop.history("notifications-" + name, Topics.NOTIFICATIONS, kafka, GROUP_PREFIX + name, ConsumerLoop.Start.ARCHIVE,
                         Dispatcher::new);
     }
 

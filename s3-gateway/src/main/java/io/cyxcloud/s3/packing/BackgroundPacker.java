@@ -14,7 +14,6 @@ import io.cyxcloud.placement.api.Metadata;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,10 +57,7 @@ public final class BackgroundPacker implements AutoCloseable {
         this.store = store;
         this.counts = counts;
         this.loop =
-                new ConsumerLoop(
-                        "packer",
-                        List.of(Topics.BUCKET_EVENTS),
-                        () -> kafka.groupConsumer(GROUP, Map.of()),
+                ConsumerLoop.history("packer", Topics.BUCKET_EVENTS, kafka, GROUP, ConsumerLoop.Start.ARCHIVE,
                         Election::new);
     }
 

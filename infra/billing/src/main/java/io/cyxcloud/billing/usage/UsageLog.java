@@ -8,19 +8,25 @@ import io.cyxcloud.billing.usage.core.UsageStatement;
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogGapException;
 import io.cyxcloud.events.node.NodeEvent;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topic.TopicRetention;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.usage.Day;
+import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Computes usage statements from the log. It reads from the beginning, because data stored today
- * may have been written years ago. Blocking; not thread-safe.
+ * may have been written years ago, and refuses to work without those records. Blocking; not thread-safe.
  */
 public final class UsageLog {
     /**
@@ -29,6 +35,8 @@ public final class UsageLog {
      * @param ends the end offset of each partition, by topic
      */
     public record Derived(List<UsageStatement> statements, Map<String, List<Long>> ends) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(UsageLog.class);
 
     private final KafkaAccess kafka;
 
@@ -60,6 +68,11 @@ public final class UsageLog {
         EventFeed owners = owners();
         try (DiskSizes sizes = new DiskSizes()) {
             Map<String, List<Long>> ends = until == null ? endOffsets(uses, owners) : until;
+            for (Topic<?> topic : uses.incompleteTopics()) {
+                if (topic.retention() == TopicRetention.DAYS) {
+                    LOG.warn("requests since {} may be undercounted: the oldest records of {} have expired", days.first(), topic);
+                }
+            }
             BucketOwnership buckets = new BucketOwnership();
             NodeAvailability nodes = new NodeAvailability();
             owners.drain(
@@ -76,6 +89,9 @@ public final class UsageLog {
             UsageFold fold = new UsageFold(days, buckets, nodes, sizes);
             uses.drain(ends, entry -> fold.apply(entry.value(), entry.timestampMs()));
             return new Derived(fold.statements(), ends);
+        } catch (LogGapException e) {
+            throw new OperatorException(
+                    "cannot compute usage, which needs all object and shard events: " + e.getMessage() + ". The statements of closed days are not affected", e);
         } finally {
             uses.closeIdle();
             owners.closeIdle();
@@ -93,7 +109,7 @@ public final class UsageLog {
     }
 
     private EventFeed owners() {
-        return new EventFeed(kafka, Map.of(Topics.BUCKET_EVENTS, 0L, Topics.NODE_EVENTS, 0L));
+        return new EventFeed(kafka, Map.of(Topics.BUCKET_EVENTS, 0L, Topics.NODE_EVENTS, 0L)).requireComplete();
     }
 
     /**
@@ -111,6 +127,6 @@ public final class UsageLog {
                         Topics.ACCESS_LOG,
                         beginMs,
                         Topics.HEARTBEATS,
-                        beginMs));
+                        beginMs)).requireComplete();
     }
 }

@@ -15,7 +15,7 @@ import io.cyxcloud.events.settlement.SettlementEvent.PayoutPlanned;
 import io.cyxcloud.events.settlement.Transfer;
 import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.Day;
-import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.context.LogHistory;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
 import java.io.IOException;
@@ -116,7 +116,12 @@ public final class SettleCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException, IOException {
         Day settledDay = UsageCommand.day(day);
-        KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("settle"));
+        try (LogHistory history = broker.awaitHistory("settle")) {
+            return settle(history.kafka(), settledDay);
+        }
+    }
+
+    private int settle(KafkaAccess kafka, Day settledDay) throws InterruptedException, IOException {
         UsageStatement statement =
                 new UsageStatements(kafka)
                         .read(settledDay::equals).statements().stream()

@@ -14,7 +14,7 @@ import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.events.usage.UsageEvent.DayClosed;
-import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.context.LogHistory;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.pki.RootCredentials;
 import java.io.IOException;
@@ -94,8 +94,13 @@ public final class UsageCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException, IOException {
         String prefix = monthPrefix();
+        try (LogHistory history = broker.awaitHistory("usage")) {
+            return report(history.kafka(), prefix);
+        }
+    }
+
+    private int report(KafkaAccess kafka, String prefix) throws IOException {
         Predicate<Day> inMonth = day -> day.value().startsWith(prefix);
-        KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("usage"));
         UsageStatements all = new UsageStatements(kafka);
         List<UsageStatement> statements = new ArrayList<>(all.read(inMonth).statements());
         if (open) {
@@ -172,8 +177,12 @@ public final class UsageCommand implements Callable<Integer> {
                         + " closed later than that."
             })
     int close(@Mixin BrokerOptions broker) throws InterruptedException, IOException {
-        UsageStatements statements =
-                new UsageStatements(BrokerLink.access(broker.awaitKafka("usage")));
+        try (LogHistory history = broker.awaitHistory("usage")) {
+            return closeDue(new UsageStatements(history.kafka()));
+        }
+    }
+
+    private int closeDue(UsageStatements statements) throws IOException {
         long nowMs = System.currentTimeMillis();
         if (statements.due(nowMs).isEmpty()) {
             print("all completed days are already closed\n");
@@ -197,8 +206,12 @@ public final class UsageCommand implements Callable<Integer> {
             @Mixin BrokerOptions broker)
             throws InterruptedException, IOException {
         Day day = day(text);
-        UsageStatements statements =
-                new UsageStatements(BrokerLink.access(broker.awaitKafka("usage")));
+        try (LogHistory history = broker.awaitHistory("usage")) {
+            return compare(new UsageStatements(history.kafka()), day);
+        }
+    }
+
+    private int compare(UsageStatements statements, Day day) throws IOException {
         ClosedDays closed = statements.read(day::equals);
         DayClosed end =
                 closed.end(day).orElseThrow(() -> new OperatorException(day + " is not closed"));

@@ -4,10 +4,12 @@ import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.topic.ArchivedTopics;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.LogHistory;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
 import java.io.BufferedOutputStream;
@@ -26,7 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Prints the event log as JSON, one record per line, in order within each partition. */
+/** Prints the archive and the event log as JSON, one record per line, in order within each partition. */
 @Command(name = "events", description = "Print events as JSON lines.")
 public final class EventsCommand implements Callable<Integer> {
     private static final String PREFIX = "cyx.";
@@ -49,6 +51,9 @@ public final class EventsCommand implements Callable<Integer> {
     @Option(names = "--follow", description = "Keep printing new events until Ctrl-C.")
     private boolean follow;
 
+    @Option(names = "--no-archive", description = "Read only the records that are still in Kafka. Needs no metadata instance.")
+    private boolean noArchive;
+
     @Mixin private BrokerOptions broker = new BrokerOptions();
 
     private final PrintStream out =
@@ -60,14 +65,17 @@ public final class EventsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         List<Topic<?>> selected = selected();
-        CyxConfig.Kafka kafka = broker.awaitKafka("events");
-        KafkaAccess access = BrokerLink.access(kafka);
+        CyxConfig config = broker.awaitCluster("events");
         EventTail.From start =
                 from != null ? from : follow ? EventTail.From.NOW : EventTail.From.BEGINNING;
-        if (follow) {
-            follow(access, selected, start);
-        } else {
-            selected.forEach(topic -> drain(access, topic, start));
+        try (LogHistory history = new LogHistory(config)) {
+            KafkaAccess access = noArchive ? BrokerLink.access(config.kafka()) : history.kafka();
+            if (follow) {
+                follow(access, selected, start);
+            } else {
+                selected.forEach(topic -> drain(access, topic, start));
+            }
+        } finally {
             out.flush();
         }
         return 0;
@@ -102,8 +110,17 @@ public final class EventsCommand implements Callable<Integer> {
                                 .collect(Collectors.joining(", ")));
     }
 
-    private <T> void drain(KafkaAccess access, Topic<T> topic, EventTail.From start) {
+    private static <T> EventTail<T> open(KafkaAccess access, Topic<T> topic, EventTail.From start) {
         EventTail<T> tail = new EventTail<>(access, topic, start).withApicurio();
+        if (start == EventTail.From.BEGINNING && ArchivedTopics.ALL.contains(topic) && !tail.isAtOrigin()) {
+            System.err.println("cyxcloud: the oldest records of %s are not shown: they %s"
+                    .formatted(topic, access.archive() == null ? "have left Kafka" : "have expired"));
+        }
+        return tail;
+    }
+
+    private <T> void drain(KafkaAccess access, Topic<T> topic, EventTail.From start) {
+        EventTail<T> tail = open(access, topic, start);
         try {
             tail.drain(printer(topic, () -> {}));
         } finally {
@@ -137,7 +154,7 @@ public final class EventsCommand implements Callable<Integer> {
     }
 
     private <T> void run(KafkaAccess access, Topic<T> topic, EventTail.From start) {
-        EventTail<T> tail = new EventTail<>(access, topic, start).withApicurio();
+        EventTail<T> tail = open(access, topic, start);
         tail.run(
                 printer(
                         topic,
@@ -156,20 +173,25 @@ public final class EventsCommand implements Callable<Integer> {
         return new EventTail.Sink<>() {
             @Override
             public void accept(LogPosition position, long timestampMs, T value) {
-                print(topic, position, timestampMs, value);
+                print(EventJson.line(topic, position, timestampMs, value));
+                afterLine.run();
+            }
+
+            @Override
+            public void redacted(LogPosition position, long timestampMs, T value) {
+                print(EventJson.line(topic, position, timestampMs, value, true));
                 afterLine.run();
             }
 
             @Override
             public void quarantined(LogPosition position, long timestampMs, String reason) {
-                print(topic, position, timestampMs, new Quarantined(reason));
+                print(EventJson.line(topic, position, timestampMs, new Quarantined(reason)));
                 afterLine.run();
             }
         };
     }
 
-    private void print(Topic<?> topic, LogPosition position, long at, Object value) {
-        String line = EventJson.line(topic, position, at, value);
+    private void print(String line) {
         synchronized (out) {
             out.println(line);
         }

@@ -43,17 +43,18 @@ import java.util.stream.Collectors;
  * An event in an object's history. Pure.
  *
  * @param atMs log time of the event, in Unix ms
+ * @param redacted whether the event is from the archive, and lacks metadata or tags
  */
-record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object event) {
+record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object event, boolean redacted) {
     /** Returns the event in the format of {@code cyxcloud events}. */
     String json() {
-        return EventJson.line(topic, position, atMs, event);
+        return EventJson.line(topic, position, atMs, event, redacted);
     }
 
     String text() {
         return Instant.ofEpochMilli(atMs)
                 + "  "
-                + (event instanceof ObjectEvent of ? describe(of) : fields(event));
+                + (event instanceof ObjectEvent of ? describe(of) : fields(event)) + (redacted ? "  (redacted)" : "");
     }
 
     /** Returns the streams that this event commits. */

@@ -21,8 +21,8 @@ import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
-import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.LogHistory;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
 import java.io.PrintWriter;
@@ -136,11 +136,8 @@ public final class ObjectsCommand {
         long sinceMs = TimestampArgument.parseMs(since);
         CyxConfig config = broker.awaitCluster("object");
         BucketRow bucketRow = queryMetadata(config, metadata -> bucket(metadata, bucket));
-        KafkaAccess kafka = BrokerLink.access(config.kafka());
         List<HistoryEntry> found =
-                read(
-                        kafka,
-                        List.of(Topics.OBJECT_EVENTS),
+                read(config, List.of(Topics.OBJECT_EVENTS),
                         sinceMs,
                         Set.of(Bytes.copyOf(RecordKeys.ofObject(bucketRow.bucket(), key))));
         if (shards) {
@@ -153,7 +150,7 @@ public final class ObjectsCommand {
                     found.stream()
                             .flatMap(entry -> entry.version().stream())
                             .collect(Collectors.toSet());
-            for (HistoryEntry entry : read(kafka, STREAM_TOPICS, sinceMs, streams)) {
+            for (HistoryEntry entry : read(config, STREAM_TOPICS, sinceMs, streams)) {
                 // A pack also has the events of its other members.
                 if (entry.version().map(versions::contains).orElse(true)) {
                     found.add(entry);
@@ -172,8 +169,13 @@ public final class ObjectsCommand {
         return 0;
     }
 
-    private static List<HistoryEntry> read(
-            KafkaAccess kafka, List<Topic<?>> topics, long sinceMs, Set<Bytes> keys) {
+    private List<HistoryEntry> read(CyxConfig config, List<Topic<?>> topics, long sinceMs, Set<Bytes> keys) {
+        try (LogHistory history = new LogHistory(config)) {
+            return read(history.kafka(), topics, sinceMs, keys);
+        }
+    }
+
+    private List<HistoryEntry> read(KafkaAccess kafka, List<Topic<?>> topics, long sinceMs, Set<Bytes> keys) {
         List<HistoryEntry> found = new ArrayList<>();
         EventFeed feed =
                 new EventFeed(
@@ -181,6 +183,9 @@ public final class ObjectsCommand {
                         topics.stream().collect(Collectors.toMap(topic -> topic, _ -> sinceMs)),
                         keys);
         try {
+            for (Topic<?> topic : feed.incompleteTopics()) {
+                spec.commandLine().getErr().println("cyxcloud: the history may be incomplete: the oldest records of " + topic + " have expired");
+            }
             feed.drain(entry -> {
                 if (found.size() == EVENTS_MAX) {
                     throw new OperatorException(
@@ -192,7 +197,7 @@ public final class ObjectsCommand {
                                 entry.topic(),
                                 entry.position(),
                                 entry.timestampMs(),
-                                entry.value()));
+                                entry.value(), entry.isRedacted()));
             });
         } finally {
             feed.closeIdle();

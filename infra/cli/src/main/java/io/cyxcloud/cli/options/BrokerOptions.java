@@ -8,6 +8,7 @@ import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.SchemaSection;
+import io.cyxcloud.server.context.LogHistory;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -49,6 +50,11 @@ public final class BrokerOptions {
             broker.awaitTopics();
         }
         return loaded;
+    }
+
+    /** Waits in the same way, and opens the log with its archive. The caller must close it. */
+    public LogHistory awaitHistory(String command) throws InterruptedException {
+        return new LogHistory(awaitCluster(command));
     }
 
     /** Waits a few seconds for a broker, without requiring any topics. */

@@ -17,7 +17,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads committed records by timestamp, without a consumer group. Each call blocks and uses its own
+ * Reads committed records by timestamp from the archive and from Kafka, without a consumer group. Each call blocks and uses its own
  * consumer. Thread-safe.
  */
 public final class LogHistoryReader {
@@ -84,7 +84,7 @@ public final class LogHistoryReader {
     }
 
     private LogReader reader() {
-        return new LogReader(kafka, Map.of("fetch.max.wait.ms", FETCH_WAIT_MS));
+        return LogReader.history(kafka, "the console", Map.of("fetch.max.wait.ms", FETCH_WAIT_MS));
     }
 
     /** Returns each partition's first offset at or after a time, or else its end offset. */

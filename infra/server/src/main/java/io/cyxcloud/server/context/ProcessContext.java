@@ -59,6 +59,7 @@ public final class ProcessContext implements AutoCloseable {
     private @Nullable KeyRing keys;
     private @Nullable Metadata localMetadata;
     private @Nullable Metadata remoteMetadata;
+    private @Nullable LogHistory history;
 
     /**
      * Waits until a broker is reachable and the topics exist.
@@ -115,6 +116,14 @@ public final class ProcessContext implements AutoCloseable {
 
     public KafkaAccess kafka() {
         return kafka;
+    }
+
+    /** Returns {@link #kafka} with the archive, for readers of history. Folds must not use it. */
+    public synchronized KafkaAccess history() {
+        if (history == null) {
+            history = opened.add(new LogHistory(config, kafka));
+        }
+        return history.kafka();
     }
 
     public StartupWatch startup() {

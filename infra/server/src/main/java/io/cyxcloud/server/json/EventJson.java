@@ -28,13 +28,21 @@ public final class EventJson {
     /** Renders a record as one line with its position, timestamp, type and fields. */
     public static String line(
             Topic<?> topic, LogPosition position, long timestampMs, Object value) {
+        return line(topic, position, timestampMs, value, false);
+    }
+
+    /** Renders a record as one line, which says so if the record is redacted. */
+    public static String line(Topic<?> topic, LogPosition position, long timestampMs, Object value, boolean redacted) {
         ObjectNode line = JSON.objectNode();
         line.put("topic", topic.baseName());
         line.put("partition", position.partition());
         line.put("offset", position.offset());
         line.put("timestamp", Instant.ofEpochMilli(timestampMs).toString());
         line.put("type", value.getClass().getSimpleName());
-        JsonNode fields = render(value);
+        if (redacted) {
+ line.put("redacted", true);
+ }
+ JsonNode fields = render(value);
         if (fields instanceof ObjectNode object) {
             object.remove("type"); // The type is already at the top level.
         }

@@ -39,7 +39,7 @@ final class ConsoleRole {
                             new ClusterApi(
                                     poller,
                                     events,
-                                    new LogHistoryReader(context.kafka()),
+                                    new LogHistoryReader(context.history()),
                                     context.metadata(config),
                                     () -> {
                                         synchronized (users) { // The registry is not thread-safe.

@@ -87,19 +87,17 @@ final class GatewayRole {
             S3Gateway listening = started.gateway();
             if (config.gateway().accessLog()) {
                 parts.add(
-                        new LogDelivery(
-                                context.kafka(),
+                        new LogDelivery(context.history(),
                                 listening.logObjects(),
                                 config.gateway().bucketLogEvery()));
             }
-            parts.add(new InventoryDelivery(context.kafka(), listening.inventoryObjects()));
+            parts.add(new InventoryDelivery(context.history(), listening.inventoryObjects()));
             awaitKernels();
             Metadata metadata = context.metadata(config);
             PackerCounts packed = new PackerCounts();
             GatewayMeters.watch(parts.add(context.meters()), packed);
             parts.add(
-                    new BackgroundPacker(
-                            context.kafka(), packer, metadata, started.path().packs(), packed));
+                    new BackgroundPacker(context.history(), packer, metadata, started.path().packs(), packed));
             parts.add(
                     context.healthChecks()
                             .register(

@@ -20,7 +20,7 @@ final class NotificationsRole {
             throw new OperatorException("notifications.targets is empty: expected NAME=ADDRESS");
         }
         CloseableStack parts = new CloseableStack();
-        parts.add(NotificationService.start(targets, context.kafka(), config.gateway().region()));
+        parts.add(NotificationService.start(targets, context.history(), config.gateway().region()));
         parts.add(
                 context.healthChecks().register(RoleKind.NOTIFICATIONS.command(), Optional::empty));
         return parts;

@@ -22,7 +22,7 @@ public final class ProjectionRole {
                 parts.add(
                         Projection.start(
                                 projectionConfig(config.projection()),
-                                context.kafka(),
+                                context.history(),
                                 context::roleFailed));
         ProjectionMeters.watch(parts.add(context.meters()), projection::lagRecords);
         parts.add(context.healthChecks().register(RoleKind.PROJECTION.command(), Optional::empty));

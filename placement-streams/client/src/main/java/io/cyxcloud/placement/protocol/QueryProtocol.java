@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.protocol;
 
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.log.LogArchive;
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataResponse;
 
@@ -13,10 +14,15 @@ import io.cyxcloud.events.query.MetadataResponse;
  *
  * <p>{@code POST /v1/queries} streams {@link QueryFrames} in both directions. The client numbers
  * its queries, and the server sends the responses in completion order.
+ *
+ * <p>{@code GET /v1/archive?topic=&partition=&from=&to=&sinceMs=} is a {@link LogArchive.Query}. The
+ * response is 200 with the segment's file, 204 if there is none, or an error with a text. Any
+ * instance responds.
  */
 public final class QueryProtocol {
     public static final String PATH = "/v1/query";
     public static final String STREAM_PATH = "/v1/queries";
+    public static final String ARCHIVE_PATH = "/v1/archive";
     public static final String CONTENT_TYPE = "avro/binary";
 
     /** The client's timeout in ms. */
@@ -27,6 +33,12 @@ public final class QueryProtocol {
 
     /** The trace context of a traced query. */
     public static final String TRACE_HEADER = "traceparent";
+
+    /** The first offset of an archive segment. */
+    public static final String FROM_HEADER = "cyx-from";
+
+    /** The offset after an archive segment. */
+    public static final String TO_HEADER = "cyx-to";
 
     /** The HTTP/2 flow control window. */
     public static final int WINDOW_BYTES = 1 << 20;

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.projection;
 
 import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.codec.Redactor;
 import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.placement.projection.ProjectionPositions.OffsetAdvance;
@@ -56,7 +57,7 @@ record ProjectionBatch(RowChanges changes, Map<TopicPartition, OffsetAdvance> st
                 }
                 RecordCoordinates at =
                         new RecordCoordinates(
-                                record.partition(), record.offset(), record.timestamp());
+                                record.partition(), record.offset(), record.timestamp(), Redactor.isRedacted(record.headers()));
                 try {
                     topic.decoder
                             .read(record)

@@ -1,9 +1,11 @@
 package io.cyxcloud.placement.projection;
 
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogGapException;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topic.TopicRetention;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.projection.ProjectionPositions.OffsetAdvance;
 import io.cyxcloud.placement.projection.ProjectionPositions.Position;
 import io.cyxcloud.placement.projection.core.ProjectedTopics;
@@ -17,19 +19,18 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Reads committed records of the projected topics from given offsets, without a consumer group. Not
+ * Reads committed records of the projected topics from given offsets, from the archive and from Kafka, without a consumer group. Not
  * thread-safe. Interrupting the calling thread aborts a blocking call.
  */
 final class ProjectionLogReader implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ProjectionLogReader.class);
+    
 
     /**
      * The maximum number of records per database transaction. Larger batches do not lower the cost
@@ -51,15 +52,12 @@ final class ProjectionLogReader implements AutoCloseable {
     ProjectionLogReader(KafkaAccess kafka) {
         this.kafka = kafka;
         this.reader =
-                new LogReader(
-                        kafka,
-                        Map.of(
-                                "auto.offset.reset",
-                                "none",
+                LogReader.history(kafka, "the projection", Map.of(
                                 "max.poll.records",
                                 BATCH_RECORDS_MAX,
                                 "fetch.max.bytes",
                                 FETCH_BYTES_MAX));
+        reader.requireComplete(ProjectionLogReader::isKeptForever);
         this.recordFolder =
                 new ProjectionBatch.RecordFolder(topic -> reader.partitions(topic.name()).size());
     }
@@ -87,33 +85,30 @@ final class ProjectionLogReader implements AutoCloseable {
     /**
      * Starts or restarts reading at the given offsets.
      *
+     * @param accessLogSinceMs a new projection does not read older access log records, Unix ms
      * @throws ProjectionException if the log does not contain the next record of a partition
      */
-    void seek(Map<TopicPartition, Long> positions) {
+    void seek(Map<TopicPartition, Long> positions, long accessLogSinceMs) {
         nextOffsets.clear();
         nextOffsets.putAll(positions);
         reader.assign(positions.keySet());
-        Map<TopicPartition, Long> beginningOffsets = reader.beginningOffsets(positions.keySet());
+        
         initialEndOffsets = reader.endOffsets(positions.keySet());
         Map<TopicPartition, Long> starts = new HashMap<>();
         positions.forEach((partition, position) -> {
-            long begin = beginningOffsets.getOrDefault(partition, 0L);
+            
             if (position > initialEndOffsets.getOrDefault(partition, 0L)) {
                 throw gap(partition, position, "the log ends before that offset", null);
             }
-            if (position < begin && isKeptForever(partition)) {
-                throw gap(partition, position, "the log begins at " + begin, null);
-            }
-            if (position < begin && position > 0) {
-                LOG.warn(
-                        "{}: skipping offsets {} to {}, which are no longer in the log",
-                        partition,
-                        position,
-                        begin - 1);
-            }
-            starts.put(partition, Math.max(position, begin));
+starts.put(partition, position > 0 || isKeptForever(partition) ? position : firstUseful(partition, accessLogSinceMs));
         });
         reader.seek(starts);
+    }
+
+    private long firstUseful(TopicPartition partition, long accessLogSinceMs) {
+        long sinceMs = partition.topic().equals(Topics.ACCESS_LOG.name()) ? Math.max(0, accessLogSinceMs) : 0;
+        OffsetAndTimestamp first = reader.offsetsForTimes(Map.of(partition, sinceMs)).get(partition);
+        return first == null ? initialEndOffsets.getOrDefault(partition, 0L) : first.offset();
     }
 
     /** Returns the next batch, which may be empty. Blocks for up to half a second. */
@@ -121,6 +116,9 @@ final class ProjectionLogReader implements AutoCloseable {
         ConsumerRecords<byte[], byte[]> records;
         try {
             records = reader.nextBatch();
+        } catch (LogGapException e) {
+            throw new ProjectionException(
+                    e.getMessage() + ". The tables cannot be built without them: restore the database from a backup that has projected these offsets", e);
         } catch (OffsetOutOfRangeException e) {
             TopicPartition partition = e.offsetOutOfRangePartitions().keySet().iterator().next();
             throw gap(

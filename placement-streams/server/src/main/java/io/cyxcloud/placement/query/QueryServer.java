@@ -25,10 +25,12 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.net.ServerSSLOptions;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +51,7 @@ public final class QueryServer implements AutoCloseable {
     private final HttpServer server;
     private final QueryTls tls;
     private final QueryExecutor executor;
+    private volatile @Nullable ArchiveEndpoint archive;
 
     /**
      * Starts the server and returns once it is listening.
@@ -82,6 +85,11 @@ public final class QueryServer implements AutoCloseable {
         }
         var _ = vertx.setPeriodic(QueryExecutor.EXPIRY_INTERVAL_MS, _ -> executor.expireOverdue());
         this.tls.watchFiles(() -> server.updateSSLOptions(this.tls.server(), true));
+    }
+
+    /** Starts serving the archive. */
+    public void serve(ArchiveEndpoint endpoint) {
+        archive = endpoint;
     }
 
     @Override
@@ -121,6 +129,8 @@ public final class QueryServer implements AutoCloseable {
                     "closing the connection of {}: its certificate is revoked",
                     QueryPeer.of(request.connection()));
             var _ = request.connection().close();
+        } else if (request.method().equals(HttpMethod.GET) && QueryProtocol.ARCHIVE_PATH.equals(request.path())) {
+            serveArchive(request);
         } else if (QueryPeer.of(request.connection())
                 .filter(peer -> ROLES.contains(peer.role()))
                 .isEmpty()) {
@@ -133,6 +143,19 @@ public final class QueryServer implements AutoCloseable {
             serveStream(request);
         } else {
             reject(request, 404);
+        }
+    }
+
+    /** The endpoint admits any role that may read the topic, also one that may not send queries. */
+    private void serveArchive(HttpServerRequest request) {
+        ArchiveEndpoint endpoint = archive;
+        Optional<QueryPeer> peer = QueryPeer.of(request.connection());
+        if (peer.isEmpty()) {
+            reject(request, 403);
+        } else if (endpoint == null) {
+            var _ = ArchiveEndpoint.reject(request.response(), 503, "the instance is starting");
+        } else {
+            endpoint.handle(vertx.getOrCreateContext(), request, peer.get().role());
         }
     }
 

@@ -2,12 +2,14 @@ package io.cyxcloud.placement.server;
 
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogArchive;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CommandId;
@@ -19,6 +21,7 @@ import io.cyxcloud.placement.clock.ClockMonitor;
 import io.cyxcloud.placement.endoffsets.KafkaEndOffsets;
 import io.cyxcloud.placement.integrity.FoldClients;
 import io.cyxcloud.placement.lifecycle.LifecycleSweep;
+import io.cyxcloud.placement.query.ArchiveEndpoint;
 import io.cyxcloud.placement.query.ObservedRoute;
 import io.cyxcloud.placement.query.QueryListener;
 import io.cyxcloud.placement.query.QueryServer;
@@ -35,6 +38,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.slf4j.Logger;
@@ -130,6 +134,15 @@ public final class PlacementService implements AutoCloseable {
     public static PlacementService start(
             PlacementConfig config, KafkaAccess kafka, EventLog log, QueryListener listener) {
         return new PlacementService(config, kafka, log, listener);
+    }
+
+    /**
+     * Starts serving the archive to other processes.
+     *
+     * @param mayRead whether the role in a peer's certificate may read a topic
+     */
+    public void serveArchive(LogArchive archive, BiPredicate<String, Topic<?>> mayRead) {
+        server.serve(new ArchiveEndpoint(archive, mayRead));
     }
 
     /** Returns an in-process metadata client. */

@@ -38,6 +38,7 @@ import io.cyxcloud.placement.protocol.QueryPeer;
 import io.cyxcloud.placement.protocol.QueryProtocol;
 import io.cyxcloud.placement.protocol.QueryTls;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
@@ -144,6 +145,19 @@ final class InstanceClient implements AutoCloseable {
         };
     }
 
+    /** An HTTP response with its whole body. */
+    record Reply(int status, MultiMap headers, Buffer body) {}
+
+    /** Sends a GET request to one instance. The future fails if there is no response in time. */
+    CompletableFuture<Reply> get(QueryEndpoint to, String target, long withinMs) {
+        return client.request(request(to, target).setMethod(HttpMethod.GET).setIdleTimeout(withinMs))
+                .compose(opened -> verified(opened).compose(HttpClientRequest::send)
+                        .compose(response -> boundedBody(response).map(body -> new Reply(response.statusCode(), response.headers(), body))))
+                .toCompletionStage()
+                .toCompletableFuture()
+                .orTimeout(withinMs, TimeUnit.MILLISECONDS);
+    }
+
     private MultiplexedQueryStream stream(QueryEndpoint to) {
         RequestOptions options = request(to, QueryProtocol.STREAM_PATH);
         return new MultiplexedQueryStream(
@@ -235,19 +249,24 @@ final class InstanceClient implements AutoCloseable {
     }
 
     private Future<Buffer> send(HttpClientRequest request, Buffer body) {
+        return verified(request).compose(_ -> request.send(body).compose(InstanceClient::body));
+    }
+
+    private Future<HttpClientRequest> verified(HttpClientRequest request) {
         if (tls.isRevoked(request.connection()) || !isPlacement(request)) {
             var _ = request.connection().close();
             return Future.failedFuture(
                     "the peer is not a placement instance, or its certificate is revoked");
         }
-        return request.send(body).compose(InstanceClient::body);
+ return Future.succeededFuture(request);
     }
 
     private static Future<Buffer> body(HttpClientResponse response) {
+        return response.statusCode() == 200 ? boundedBody(response) : Future.failedFuture("status " + response.statusCode());
+    }
+
+    private static Future<Buffer> boundedBody(HttpClientResponse response) {
         String length = response.getHeader("content-length");
-        if (response.statusCode() != 200) {
-            return Future.failedFuture("status " + response.statusCode());
-        }
         if (length != null && Long.parseLong(length) > QueryProtocol.RESPONSE_BYTES_MAX) {
             return Future.failedFuture("response of " + length + " bytes is too large");
         }

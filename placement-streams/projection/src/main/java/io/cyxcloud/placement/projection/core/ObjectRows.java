@@ -1,10 +1,11 @@
 package io.cyxcloud.placement.projection.core;
 
 import io.cyxcloud.events.object.Acl;
+import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
-import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
@@ -22,7 +23,6 @@ import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
-import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.BucketId;
@@ -34,6 +34,7 @@ import io.cyxcloud.events.value.VersionName.NullVersion;
 import io.cyxcloud.placement.projection.core.Column.Cell;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,7 @@ final class ObjectRows {
 
     static void write(ObjectEvent event, RecordCoordinates at, RowChanges out) {
         switch (event) {
-            case ObjectCommitted committed -> committed(committed, out);
+            case ObjectCommitted committed -> committed(committed, at, out);
             case DeleteMarkerCreated created -> markerCreated(created, out);
             case ObjectDeleted deleted ->
                     out.delete(
@@ -55,7 +56,7 @@ final class ObjectRows {
                             Tables.OBJECTS,
                             id(tagged.bucket(), tagged.key()),
                             Tables.SEQUENCE.is(tagged.sequence()),
-                            Tables.TAGS.is(tagged.tags()));
+                            Tables.TAGS.is(known(tagged.tags(), at)));
             case ObjectRetentionSet retained ->
                     out.update(
                             Tables.OBJECTS,
@@ -105,7 +106,7 @@ final class ObjectRows {
         }
     }
 
-    private static void committed(ObjectCommitted event, RowChanges out) {
+    private static void committed(ObjectCommitted event, RecordCoordinates at, RowChanges out) {
         ObjectVersion version = event.version();
         deletePreviousNullVersion(
                 event.bucket(), event.key(), event.sequence(), event.nullVersion(), out);
@@ -123,8 +124,8 @@ final class ObjectRows {
                 Tables.STORAGE_CLASS.is(version.storageClass()),
                 Tables.CONTENT_TYPE.is(version.headers().get("content-type")),
                 Tables.OWNER_ID.is(owner(version.acl())),
-                Tables.USER_METADATA.is(version.userMetadata()),
-                Tables.TAGS.is(version.tags()),
+                Tables.USER_METADATA.is(known(version.userMetadata(), at)),
+                Tables.TAGS.is(known(version.tags(), at)),
                 Tables.RETAINED_UNTIL.is(until(version.retention())),
                 Tables.LEGAL_HOLD.is(version.legalHold()),
                 Tables.STREAMS.is(streams(version.body())));
@@ -178,6 +179,11 @@ final class ObjectRows {
             case Streamed streamed ->
                     streamed.streams().stream().map(stream -> stream.stream().value()).toList();
         };
+    }
+
+    /** A redacted map is unknown, which is not the same as empty. */
+    private static @Nullable Map<String, String> known(Map<String, String> map, RecordCoordinates at) {
+        return at.redacted() ? null : map;
     }
 
     private static @Nullable String owner(@Nullable Acl acl) {

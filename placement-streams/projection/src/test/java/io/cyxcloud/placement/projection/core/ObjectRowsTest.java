@@ -74,7 +74,7 @@ class ObjectRowsTest {
     private static List<RowChange> changes(ObjectEvent... events) {
         RowChanges out = new RowChanges();
         for (ObjectEvent event : events) {
-            ObjectRows.write(event, new RecordCoordinates(0, 0, 0), out);
+            ObjectRows.write(event, new RecordCoordinates(0, 0, 0, false), out);
         }
         List<RowChange> changes = new ArrayList<>();
         out.tables().forEach(table -> table.forEach((_, change) -> changes.add(change)));
