@@ -104,6 +104,15 @@ groups:
           runbook: >-
             Writes fail with 503 until this is resolved. Check that two of three replicas are in sync and that the
             brokers' disks are not full.
+      - alert: CyxCloudConsumerSkippedRecords
+        expr: increase(cyxcloud_kafka_consumer_skipped_offsets_total[1h]) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.role }} at {{ $labels.instance }} missed records that were deleted before it read them"
+          runbook: >-
+            Search the process log for "skips offsets" to find the consumer and the range. Stored objects are not
+            affected, but notifications or access log lines may be missing. Raise log.archiveRetention if the
+            consumer was down for longer than that.
       - alert: CyxCloudStreamThreadsFail
         expr: delta(cyxcloud_kafka_streams_threads_failed[10m]) > 2
         labels: {severity: ticket}

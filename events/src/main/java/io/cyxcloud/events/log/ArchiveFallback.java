@@ -56,7 +56,9 @@ final class ArchiveFallback {
         this.reset = reset;
     }
 
-    /** Selects the partitions in which a gap is a {@link LogGapException}, and not only reported. */
+    /**
+     * Selects the partitions in which a gap is a {@link LogGapException}, and not only reported.
+     */
     void requireComplete(Predicate<TopicPartition> partitions) {
         mustBeComplete = partitions;
     }

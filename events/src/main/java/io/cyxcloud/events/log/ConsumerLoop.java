@@ -116,11 +116,22 @@ public final class ConsumerLoop implements AutoCloseable {
      *
      * @param group the group's name, as for {@link KafkaAccess#groupConsumer}
      */
-    public static ConsumerLoop history(String name, Topic<?> topic, KafkaAccess kafka, String group, Start start,
+    public static ConsumerLoop history(
+            String name,
+            Topic<?> topic,
+            KafkaAccess kafka,
+            String group,
+            Start start,
             Function<Consumer<byte[], byte[]>, Handler> handlers) {
-        return new ConsumerLoop(name, List.of(topic),
-                () -> kafka.groupConsumer(group, Map.of(ArchiveFallback.RESET, ArchiveFallback.NONE)),
-                handlers, new History(kafka.archive(), start), System::nanoTime);
+        return new ConsumerLoop(
+                name,
+                List.of(topic),
+                () ->
+                        kafka.groupConsumer(
+                                group, Map.of(ArchiveFallback.RESET, ArchiveFallback.NONE)),
+                handlers,
+                new History(kafka.archive(), start),
+                System::nanoTime);
     }
 
     private ConsumerLoop(
@@ -215,7 +226,9 @@ public final class ConsumerLoop implements AutoCloseable {
             if (history == null) {
                 return consumer.poll(handler.pollTimeout());
             }
-            var fallback = new ArchiveFallback(consumer, history.archive(), "consumer " + name, "earliest");
+            var fallback =
+                    new ArchiveFallback(
+                            consumer, history.archive(), "consumer " + name, "earliest");
             try {
                 return consumer.poll(handler.pollTimeout());
             } catch (OffsetOutOfRangeException e) {
@@ -226,7 +239,8 @@ public final class ConsumerLoop implements AutoCloseable {
                                 ? fallback.beginningOffsets(e.partitions())
                                 : consumer.beginningOffsets(e.partitions());
                 // A topic that never expires is read from 0, so that a missing archive is reported.
-                starts.forEach((partition, start) -> consumer.seek(partition, expires(partition) ? start : 0));
+                starts.forEach((partition, start) ->
+                        consumer.seek(partition, expires(partition) ? start : 0));
                 return ConsumerRecords.empty();
             }
         }

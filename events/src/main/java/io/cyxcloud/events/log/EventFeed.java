@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads committed records from several topics, starting at a given time and optionally filtered by
- * key. Uses no consumer group, skips foreign records, and reads as {@link LogReader#history} does. Needs one connection and {@link
- * #BYTES_MAX} of memory.
+ * key. Uses no consumer group, skips foreign records, and reads as {@link LogReader#history} does.
+ * Needs one connection and {@link #BYTES_MAX} of memory.
  *
  * <p>One thread calls {@link #run} or {@link #drain}. Any thread may call {@link #close}.
  */
@@ -67,7 +67,9 @@ public final class EventFeed implements AutoCloseable {
             return record.timestamp();
         }
 
-        /** Returns whether the record is from the archive, and lacks some of its original fields. */
+        /**
+         * Returns whether the record is from the archive, and lacks some of its original fields.
+         */
         public boolean isRedacted() {
             return Redactor.isRedacted(record.headers());
         }
@@ -116,7 +118,9 @@ public final class EventFeed implements AutoCloseable {
             decoders.put(topic, RecordDecoder.lenient(topic, () -> partitionCount(topic)));
         }
         this.reader =
-                LogReader.history(kafka, "the " + this,
+                LogReader.history(
+                        kafka,
+                        "the " + this,
                         Map.of(
                                 "auto.offset.reset",
                                 "earliest",
@@ -150,7 +154,8 @@ public final class EventFeed implements AutoCloseable {
      * because a partition no longer has its first record nor any record before that time.
      */
     public Set<Topic<?>> incompleteTopics() {
-        Map<TopicPartition, Long> truncated = new HashMap<>(reader.beginningOffsets(times.keySet()));
+        Map<TopicPartition, Long> truncated =
+                new HashMap<>(reader.beginningOffsets(times.keySet()));
         truncated.values().removeIf(beginning -> beginning == 0);
         truncated.replaceAll((_, _) -> 0L);
         Map<TopicPartition, OffsetAndTimestamp> oldest = reader.offsetsForTimes(truncated);
@@ -170,7 +175,8 @@ public final class EventFeed implements AutoCloseable {
      */
     public EventFeed requireComplete() {
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        times.forEach((partition, sinceMs) -> offsets.put(partition, sinceMs == 0 ? 0 : reader.position(partition)));
+        times.forEach((partition, sinceMs) ->
+                offsets.put(partition, sinceMs == 0 ? 0 : reader.position(partition)));
         reader.seek(offsets);
         reader.requireComplete(partition -> times.getOrDefault(partition, 0L) == 0);
         return this;

@@ -13,7 +13,9 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Reads the committed records of all partitions of one topic, from its beginning or its current
- * end. Uses no consumer group. It reads as {@link LogReader#history} does, so with an archive the beginning is that of the archive. One thread calls {@link #run}; any thread may call {@link #close}.
+ * end. Uses no consumer group. It reads as {@link LogReader#history} does, so with an archive the
+ * beginning is that of the archive. One thread calls {@link #run}; any thread may call {@link
+ * #close}.
  */
 public final class EventTail<T> implements AutoCloseable {
     /** The start position. */
@@ -43,7 +45,9 @@ public final class EventTail<T> implements AutoCloseable {
         this.topic = topic;
 
         this.reader =
-                LogReader.history(kafka.withShortTimeout(), "the tail of " + topic,
+                LogReader.history(
+                        kafka.withShortTimeout(),
+                        "the tail of " + topic,
                         Map.of(
                                 "auto.offset.reset",
                                 from == From.NOW ? "latest" : "earliest",
@@ -77,12 +81,14 @@ public final class EventTail<T> implements AutoCloseable {
     }
 
     /**
-     * Moves the tail to offset 0, and returns it. Reading then throws {@link LogGapException} if any
-     * record is missing. For consumers that fold the whole topic.
+     * Moves the tail to offset 0, and returns it. Reading then throws {@link LogGapException} if
+     * any record is missing. For consumers that fold the whole topic.
      */
     public EventTail<T> requireComplete() {
         reader.requireComplete(_ -> true);
-        reader.seek(reader.assignment().stream().collect(Collectors.toMap(partition -> partition, _ -> 0L)));
+        reader.seek(
+                reader.assignment().stream()
+                        .collect(Collectors.toMap(partition -> partition, _ -> 0L)));
         return this;
     }
 
@@ -126,7 +132,8 @@ public final class EventTail<T> implements AutoCloseable {
 
         LogPosition position = new LogPosition(record.partition(), record.offset());
         switch (decoder.classify(record)) {
-            case Decoded.Valid<T> valid when Redactor.isRedacted(record.headers()) -> sink.redacted(position, record.timestamp(), valid.value());
+            case Decoded.Valid<T> valid when Redactor.isRedacted(record.headers()) ->
+                    sink.redacted(position, record.timestamp(), valid.value());
             case Decoded.Valid<T> valid -> sink.accept(position, record.timestamp(), valid.value());
             case Decoded.Foreign<T> foreign ->
                     sink.quarantined(position, record.timestamp(), foreign.reason());

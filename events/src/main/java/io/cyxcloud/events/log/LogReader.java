@@ -78,10 +78,18 @@ public final class LogReader implements AutoCloseable {
         Map<String, Object> all = new HashMap<>(overrides);
         Object reset = all.put(ArchiveFallback.RESET, ArchiveFallback.NONE);
         Consumer<byte[], byte[]> consumer = kafka.reader(all);
-        return new LogReader(consumer, new ArchiveFallback(consumer, kafka.archive(), name, reset == null ? ArchiveFallback.NONE : reset.toString()));
+        return new LogReader(
+                consumer,
+                new ArchiveFallback(
+                        consumer,
+                        kafka.archive(),
+                        name,
+                        reset == null ? ArchiveFallback.NONE : reset.toString()));
     }
 
-    /** Makes a {@link #history} reader throw {@link LogGapException} at a gap in these partitions. */
+    /**
+     * Makes a {@link #history} reader throw {@link LogGapException} at a gap in these partitions.
+     */
     public void requireComplete(Predicate<TopicPartition> partitions) {
         Objects.requireNonNull(fallback, "not a reader of history").requireComplete(partitions);
     }
@@ -94,7 +102,9 @@ public final class LogReader implements AutoCloseable {
     }
 
     public Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions) {
-        return fallback == null ? consumer.beginningOffsets(partitions) : fallback.beginningOffsets(partitions);
+        return fallback == null
+                ? consumer.beginningOffsets(partitions)
+                : fallback.beginningOffsets(partitions);
     }
 
     /** Returns the last stable offsets, or the high watermarks with {@code read_uncommitted}. */

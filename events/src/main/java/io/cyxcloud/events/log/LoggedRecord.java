@@ -38,10 +38,18 @@ public record LoggedRecord(
 
     /** Returns the record as a consumer of the topic with this name on the brokers receives it. */
     ConsumerRecord<byte[], byte[]> toConsumerRecord(String name) {
-        return new ConsumerRecord<>(name, partition, offset, timestampMs, TimestampType.CREATE_TIME,
+        return new ConsumerRecord<>(
+                name,
+                partition,
+                offset,
+                timestampMs,
+                TimestampType.CREATE_TIME,
                 key == null ? ConsumerRecord.NULL_SIZE : key.size(),
                 value == null ? ConsumerRecord.NULL_SIZE : value.size(),
-                array(key), array(value), kafkaHeaders(), Optional.empty());
+                array(key),
+                array(value),
+                kafkaHeaders(),
+                Optional.empty());
     }
 
     private Headers kafkaHeaders() {

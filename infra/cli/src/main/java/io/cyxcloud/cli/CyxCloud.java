@@ -227,7 +227,10 @@ public final class CyxCloud {
             }
         }
         boolean expected =
-                failure instanceof OperatorException || failure instanceof ConfigException || failure instanceof LogGapException || failure instanceof ArchiveUnavailableException;
+                failure instanceof OperatorException
+                        || failure instanceof ConfigException
+                        || failure instanceof LogGapException
+                        || failure instanceof ArchiveUnavailableException;
         err.println(
                 "cyxcloud: "
                         + (expected ? failure.getMessage() : firstLine(failure))

@@ -84,7 +84,8 @@ public final class IdentityFollower implements AutoCloseable {
 
     private void read() {
         EventTail<IdentityEvent> reading =
-                new EventTail<>(kafka, Topics.IDENTITY_EVENTS, EventTail.From.BEGINNING).requireComplete();
+                new EventTail<>(kafka, Topics.IDENTITY_EVENTS, EventTail.From.BEGINNING)
+                        .requireComplete();
         try {
             synchronized (this) {
                 tail = reading;

@@ -49,7 +49,12 @@ public final class InventoryDelivery implements AutoCloseable {
 
         this.writer = writer;
         this.loop =
-                ConsumerLoop.history("inventories", Topics.BUCKET_EVENTS, kafka, GROUP, ConsumerLoop.Start.ARCHIVE,
+                ConsumerLoop.history(
+                        "inventories",
+                        Topics.BUCKET_EVENTS,
+                        kafka,
+                        GROUP,
+                        ConsumerLoop.Start.ARCHIVE,
                         Scheduler::new);
     }
 

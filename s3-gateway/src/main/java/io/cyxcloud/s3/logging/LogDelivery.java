@@ -58,7 +58,13 @@ public final class LogDelivery implements AutoCloseable {
         this.objects = objects;
         this.flushInterval = flushInterval;
         // After a recovery the group has no offsets, and must not deliver the archive again.
-        this.loop = ConsumerLoop.history("bucket-logs", Topics.ACCESS_LOG, kafka, GROUP, ConsumerLoop.Start.KAFKA,
+        this.loop =
+                ConsumerLoop.history(
+                        "bucket-logs",
+                        Topics.ACCESS_LOG,
+                        kafka,
+                        GROUP,
+                        ConsumerLoop.Start.KAFKA,
                         Batcher::new);
     }
 

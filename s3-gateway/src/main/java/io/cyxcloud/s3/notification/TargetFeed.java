@@ -53,7 +53,12 @@ final class TargetFeed implements AutoCloseable {
         this.deliveries = new NotificationDeliverer(target, region, backoff);
         this.deliverer = Executors.newSingleThreadExecutor(Thread.ofVirtual().factory());
         this.loop =
-                ConsumerLoop.history("notifications-" + name, Topics.NOTIFICATIONS, kafka, GROUP_PREFIX + name, ConsumerLoop.Start.ARCHIVE,
+                ConsumerLoop.history(
+                        "notifications-" + name,
+                        Topics.NOTIFICATIONS,
+                        kafka,
+                        GROUP_PREFIX + name,
+                        ConsumerLoop.Start.ARCHIVE,
                         Dispatcher::new);
     }
 

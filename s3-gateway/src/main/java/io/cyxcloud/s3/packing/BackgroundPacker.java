@@ -57,7 +57,12 @@ public final class BackgroundPacker implements AutoCloseable {
         this.store = store;
         this.counts = counts;
         this.loop =
-                ConsumerLoop.history("packer", Topics.BUCKET_EVENTS, kafka, GROUP, ConsumerLoop.Start.ARCHIVE,
+                ConsumerLoop.history(
+                        "packer",
+                        Topics.BUCKET_EVENTS,
+                        kafka,
+                        GROUP,
+                        ConsumerLoop.Start.ARCHIVE,
                         Election::new);
     }
 

@@ -16,7 +16,9 @@ public final class SettlementLog implements SettlementJournal, AutoCloseable {
     private final EventTail<SettlementEvent> tail;
 
     public SettlementLog(KafkaAccess kafka) {
-        this.tail = new EventTail<>(kafka, Topics.SETTLEMENT_EVENTS, EventTail.From.BEGINNING).requireComplete();
+        this.tail =
+                new EventTail<>(kafka, Topics.SETTLEMENT_EVENTS, EventTail.From.BEGINNING)
+                        .requireComplete();
         this.log = new EventLog(kafka, "cyxcloud-settlement", EventLog.Limits.LOW_LATENCY);
     }
 

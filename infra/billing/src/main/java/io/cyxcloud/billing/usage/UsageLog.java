@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Computes usage statements from the log. It reads from the beginning, because data stored today
- * may have been written years ago, and refuses to work without those records. Blocking; not thread-safe.
+ * may have been written years ago, and refuses to work without those records. Blocking; not
+ * thread-safe.
  */
 public final class UsageLog {
     /**
@@ -70,7 +71,10 @@ public final class UsageLog {
             Map<String, List<Long>> ends = until == null ? endOffsets(uses, owners) : until;
             for (Topic<?> topic : uses.incompleteTopics()) {
                 if (topic.retention() == TopicRetention.DAYS) {
-                    LOG.warn("requests since {} may be undercounted: the oldest records of {} have expired", days.first(), topic);
+                    LOG.warn(
+                            "requests since {} may be undercounted: the oldest records of {} have expired",
+                            days.first(),
+                            topic);
                 }
             }
             BucketOwnership buckets = new BucketOwnership();
@@ -91,7 +95,10 @@ public final class UsageLog {
             return new Derived(fold.statements(), ends);
         } catch (LogGapException e) {
             throw new OperatorException(
-                    "cannot compute usage, which needs all object and shard events: " + e.getMessage() + ". The statements of closed days are not affected", e);
+                    "cannot compute usage, which needs all object and shard events: "
+                            + e.getMessage()
+                            + ". The statements of closed days are not affected",
+                    e);
         } finally {
             uses.closeIdle();
             owners.closeIdle();
@@ -109,7 +116,8 @@ public final class UsageLog {
     }
 
     private EventFeed owners() {
-        return new EventFeed(kafka, Map.of(Topics.BUCKET_EVENTS, 0L, Topics.NODE_EVENTS, 0L)).requireComplete();
+        return new EventFeed(kafka, Map.of(Topics.BUCKET_EVENTS, 0L, Topics.NODE_EVENTS, 0L))
+                .requireComplete();
     }
 
     /**
@@ -118,15 +126,16 @@ public final class UsageLog {
     private EventFeed uses(DayRange days) {
         long beginMs = days.first().beginMs();
         return new EventFeed(
-                kafka,
-                Map.of(
-                        Topics.OBJECT_EVENTS,
-                        0L,
-                        Topics.SHARD_EVENTS,
-                        0L,
-                        Topics.ACCESS_LOG,
-                        beginMs,
-                        Topics.HEARTBEATS,
-                        beginMs)).requireComplete();
+                        kafka,
+                        Map.of(
+                                Topics.OBJECT_EVENTS,
+                                0L,
+                                Topics.SHARD_EVENTS,
+                                0L,
+                                Topics.ACCESS_LOG,
+                                beginMs,
+                                Topics.HEARTBEATS,
+                                beginMs))
+                .requireComplete();
     }
 }

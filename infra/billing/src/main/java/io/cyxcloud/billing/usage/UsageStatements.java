@@ -47,7 +47,8 @@ public final class UsageStatements {
     public ClosedDays read(Predicate<Day> requested) {
         ClosedDays days = new ClosedDays(requested);
         EventTail<UsageEvent> tail =
-                new EventTail<>(kafka, Topics.USAGE_EVENTS, EventTail.From.BEGINNING).requireComplete();
+                new EventTail<>(kafka, Topics.USAGE_EVENTS, EventTail.From.BEGINNING)
+                        .requireComplete();
         try {
             tail.drain((_, _, event) -> days.apply(event));
         } finally {

@@ -28,7 +28,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Prints the archive and the event log as JSON, one record per line, in order within each partition. */
+/**
+ * Prints the archive and the event log as JSON, one record per line, in order within each
+ * partition.
+ */
 @Command(name = "events", description = "Print events as JSON lines.")
 public final class EventsCommand implements Callable<Integer> {
     private static final String PREFIX = "cyx.";
@@ -51,7 +54,10 @@ public final class EventsCommand implements Callable<Integer> {
     @Option(names = "--follow", description = "Keep printing new events until Ctrl-C.")
     private boolean follow;
 
-    @Option(names = "--no-archive", description = "Read only the records that are still in Kafka. Needs no metadata instance.")
+    @Option(
+            names = "--no-archive",
+            description =
+                    "Read only the records that are still in Kafka. Needs no metadata instance.")
     private boolean noArchive;
 
     @Mixin private BrokerOptions broker = new BrokerOptions();
@@ -112,9 +118,14 @@ public final class EventsCommand implements Callable<Integer> {
 
     private static <T> EventTail<T> open(KafkaAccess access, Topic<T> topic, EventTail.From start) {
         EventTail<T> tail = new EventTail<>(access, topic, start).withApicurio();
-        if (start == EventTail.From.BEGINNING && ArchivedTopics.ALL.contains(topic) && !tail.isAtOrigin()) {
-            System.err.println("cyxcloud: the oldest records of %s are not shown: they %s"
-                    .formatted(topic, access.archive() == null ? "have left Kafka" : "have expired"));
+        if (start == EventTail.From.BEGINNING
+                && ArchivedTopics.ALL.contains(topic)
+                && !tail.isAtOrigin()) {
+            System.err.println(
+                    "cyxcloud: the oldest records of %s are not shown: they %s"
+                            .formatted(
+                                    topic,
+                                    access.archive() == null ? "have left Kafka" : "have expired"));
         }
         return tail;
     }

@@ -45,7 +45,8 @@ import java.util.stream.Collectors;
  * @param atMs log time of the event, in Unix ms
  * @param redacted whether the event is from the archive, and lacks metadata or tags
  */
-record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object event, boolean redacted) {
+record HistoryEntry(
+        Topic<?> topic, LogPosition position, long atMs, Object event, boolean redacted) {
     /** Returns the event in the format of {@code cyxcloud events}. */
     String json() {
         return EventJson.line(topic, position, atMs, event, redacted);
@@ -54,7 +55,8 @@ record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object even
     String text() {
         return Instant.ofEpochMilli(atMs)
                 + "  "
-                + (event instanceof ObjectEvent of ? describe(of) : fields(event)) + (redacted ? "  (redacted)" : "");
+                + (event instanceof ObjectEvent of ? describe(of) : fields(event))
+                + (redacted ? "  (redacted)" : "");
     }
 
     /** Returns the streams that this event commits. */

@@ -137,7 +137,9 @@ public final class ObjectsCommand {
         CyxConfig config = broker.awaitCluster("object");
         BucketRow bucketRow = queryMetadata(config, metadata -> bucket(metadata, bucket));
         List<HistoryEntry> found =
-                read(config, List.of(Topics.OBJECT_EVENTS),
+                read(
+                        config,
+                        List.of(Topics.OBJECT_EVENTS),
                         sinceMs,
                         Set.of(Bytes.copyOf(RecordKeys.ofObject(bucketRow.bucket(), key))));
         if (shards) {
@@ -169,13 +171,15 @@ public final class ObjectsCommand {
         return 0;
     }
 
-    private List<HistoryEntry> read(CyxConfig config, List<Topic<?>> topics, long sinceMs, Set<Bytes> keys) {
+    private List<HistoryEntry> read(
+            CyxConfig config, List<Topic<?>> topics, long sinceMs, Set<Bytes> keys) {
         try (LogHistory history = new LogHistory(config)) {
             return read(history.kafka(), topics, sinceMs, keys);
         }
     }
 
-    private List<HistoryEntry> read(KafkaAccess kafka, List<Topic<?>> topics, long sinceMs, Set<Bytes> keys) {
+    private List<HistoryEntry> read(
+            KafkaAccess kafka, List<Topic<?>> topics, long sinceMs, Set<Bytes> keys) {
         List<HistoryEntry> found = new ArrayList<>();
         EventFeed feed =
                 new EventFeed(
@@ -184,7 +188,12 @@ public final class ObjectsCommand {
                         keys);
         try {
             for (Topic<?> topic : feed.incompleteTopics()) {
-                spec.commandLine().getErr().println("cyxcloud: the history may be incomplete: the oldest records of " + topic + " have expired");
+                spec.commandLine()
+                        .getErr()
+                        .println(
+                                "cyxcloud: the history may be incomplete: the oldest records of "
+                                        + topic
+                                        + " have expired");
             }
             feed.drain(entry -> {
                 if (found.size() == EVENTS_MAX) {
@@ -197,7 +206,8 @@ public final class ObjectsCommand {
                                 entry.topic(),
                                 entry.position(),
                                 entry.timestampMs(),
-                                entry.value(), entry.isRedacted()));
+                                entry.value(),
+                                entry.isRedacted()));
             });
         } finally {
             feed.closeIdle();

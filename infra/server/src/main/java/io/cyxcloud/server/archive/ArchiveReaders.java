@@ -13,6 +13,7 @@ public final class ArchiveReaders {
     public static boolean mayRead(String role, Topic<?> topic) {
         return Arrays.stream(PeerRole.values())
                 .anyMatch(known ->
-                        known.text().equals(role) && LogPermissions.mayRead(known, topic.baseName()));
+                        known.text().equals(role)
+                                && LogPermissions.mayRead(known, topic.baseName()));
     }
 }

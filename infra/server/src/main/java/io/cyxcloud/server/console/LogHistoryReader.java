@@ -17,8 +17,8 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads committed records by timestamp from the archive and from Kafka, without a consumer group. Each call blocks and uses its own
- * consumer. Thread-safe.
+ * Reads committed records by timestamp from the archive and from Kafka, without a consumer group.
+ * Each call blocks and uses its own consumer. Thread-safe.
  */
 public final class LogHistoryReader {
     private static final int FETCH_WAIT_MS = 200;

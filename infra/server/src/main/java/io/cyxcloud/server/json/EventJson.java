@@ -32,7 +32,12 @@ public final class EventJson {
     }
 
     /** Renders a record as one line, which says so if the record is redacted. */
-    public static String line(Topic<?> topic, LogPosition position, long timestampMs, Object value, boolean redacted) {
+    public static String line(
+            Topic<?> topic,
+            LogPosition position,
+            long timestampMs,
+            Object value,
+            boolean redacted) {
         ObjectNode line = JSON.objectNode();
         line.put("topic", topic.baseName());
         line.put("partition", position.partition());
@@ -40,9 +45,9 @@ public final class EventJson {
         line.put("timestamp", Instant.ofEpochMilli(timestampMs).toString());
         line.put("type", value.getClass().getSimpleName());
         if (redacted) {
- line.put("redacted", true);
- }
- JsonNode fields = render(value);
+            line.put("redacted", true);
+        }
+        JsonNode fields = render(value);
         if (fields instanceof ObjectNode object) {
             object.remove("type"); // The type is already at the top level.
         }

@@ -30,7 +30,7 @@ final class KafkaMeters {
         group.gauge(
                 Metric.KAFKA_CONSUMER_LAG_RECORDS,
                 () -> read(FETCHERS, "records-lag-max", Math::max));
-        group.counter(Metric.KAFKA_CONSUMER_SKIPPED_OFFSETS, SkippedOffsets::count);
+        group.functionCounter(Metric.KAFKA_CONSUMER_SKIPPED_OFFSETS, SkippedOffsets::count);
         slowest(group, Metric.KAFKA_STREAMS_PROCESS_SECONDS, STREAM_THREADS, "process-latency-avg");
         slowest(group, Metric.KAFKA_STREAMS_COMMIT_SECONDS, STREAM_THREADS, "commit-latency-avg");
         sum(group, Metric.KAFKA_STREAMS_THREADS_FAILED, STREAMS, "failed-stream-threads");

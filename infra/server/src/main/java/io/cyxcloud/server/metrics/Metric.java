@@ -114,7 +114,8 @@ public enum Metric {
             "Mean time that records wait in the send buffer of the slowest producer"),
     KAFKA_CONSUMER_RECORDS_RATE(Type.GAUGE, "", "Records consumed per second by all consumers"),
     KAFKA_CONSUMER_LAG_RECORDS(Type.GAUGE, "", "Largest consumer lag on any partition, in records"),
-    KAFKA_CONSUMER_SKIPPED_OFFSETS(Type.COUNTER, "", "Offsets that were deleted before a consumer read them"),
+    KAFKA_CONSUMER_SKIPPED_OFFSETS(
+            Type.COUNTER, "", "Offsets that were deleted before a consumer read them"),
     KAFKA_STREAMS_PROCESS_SECONDS(
             Type.GAUGE, "", "Mean record processing time of the slowest stream thread"),
     KAFKA_STREAMS_COMMIT_SECONDS(Type.GAUGE, "", "Mean commit time of the slowest stream thread"),

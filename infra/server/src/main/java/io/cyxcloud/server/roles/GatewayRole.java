@@ -87,7 +87,8 @@ final class GatewayRole {
             S3Gateway listening = started.gateway();
             if (config.gateway().accessLog()) {
                 parts.add(
-                        new LogDelivery(context.history(),
+                        new LogDelivery(
+                                context.history(),
                                 listening.logObjects(),
                                 config.gateway().bucketLogEvery()));
             }
@@ -97,7 +98,8 @@ final class GatewayRole {
             PackerCounts packed = new PackerCounts();
             GatewayMeters.watch(parts.add(context.meters()), packed);
             parts.add(
-                    new BackgroundPacker(context.history(), packer, metadata, started.path().packs(), packed));
+                    new BackgroundPacker(
+                            context.history(), packer, metadata, started.path().packs(), packed));
             parts.add(
                     context.healthChecks()
                             .register(

@@ -7,6 +7,8 @@ import io.cyxcloud.placement.server.GroupConfig;
 import io.cyxcloud.placement.server.PlacementConfig;
 import io.cyxcloud.placement.server.PlacementRules;
 import io.cyxcloud.placement.server.PlacementService;
+import io.cyxcloud.server.archive.ArchiveReaders;
+import io.cyxcloud.server.archive.FileArchive;
 import io.cyxcloud.server.broker.RetentionBackstop;
 import io.cyxcloud.server.checkpoint.CheckpointContext;
 import io.cyxcloud.server.checkpoint.CheckpointLoop;
@@ -145,8 +147,9 @@ final class PlacementRole {
                                     context.kafka(),
                                     context.foregroundLog(),
                                     context.traces().ofMetadata(meters)));
-            context.startup().await(service::startupProgress);
             ClusterFiles files = parts.add(ClusterFiles.open(config, context, service.metadata()));
+            service.serveArchive(new FileArchive(files), ArchiveReaders::mayRead);
+            context.startup().await(service::startupProgress);
             if (config.log().checkpoints()) {
                 startCheckpoints(config, context, service, files, parts);
             }

@@ -15,8 +15,8 @@ import io.cyxcloud.events.query.MetadataResponse;
  * <p>{@code POST /v1/queries} streams {@link QueryFrames} in both directions. The client numbers
  * its queries, and the server sends the responses in completion order.
  *
- * <p>{@code GET /v1/archive?topic=&partition=&from=&to=&sinceMs=} is a {@link LogArchive.Query}. The
- * response is 200 with the segment's file, 204 if there is none, or an error with a text. Any
+ * <p>{@code GET /v1/archive?topic=&partition=&from=&to=&sinceMs=} is a {@link LogArchive.Query}.
+ * The response is 200 with the segment's file, 204 if there is none, or an error with a text. Any
  * instance responds.
  */
 public final class QueryProtocol {

@@ -159,7 +159,9 @@ public final class Projection implements AutoCloseable {
 
     private void follow(Connection database, ProjectionLogReader log)
             throws SQLException, InterruptedException {
-        log.seek(positions(database, log.initialPositions()), System.currentTimeMillis() - config.accessLogRetention().toMillis());
+        log.seek(
+                positions(database, log.initialPositions()),
+                System.currentTimeMillis() - config.accessLogRetention().toMillis());
         long lastLoggedNs = System.nanoTime();
         long lastPurgeNs = lastLoggedNs - ACCESS_LOG_PURGE_INTERVAL.toNanos();
         boolean caughtUp = false;

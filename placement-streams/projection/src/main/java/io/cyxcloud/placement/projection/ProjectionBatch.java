@@ -57,7 +57,10 @@ record ProjectionBatch(RowChanges changes, Map<TopicPartition, OffsetAdvance> st
                 }
                 RecordCoordinates at =
                         new RecordCoordinates(
-                                record.partition(), record.offset(), record.timestamp(), Redactor.isRedacted(record.headers()));
+                                record.partition(),
+                                record.offset(),
+                                record.timestamp(),
+                                Redactor.isRedacted(record.headers()));
                 try {
                     topic.decoder
                             .read(record)

@@ -26,11 +26,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads committed records of the projected topics from given offsets, from the archive and from Kafka, without a consumer group. Not
- * thread-safe. Interrupting the calling thread aborts a blocking call.
+ * Reads committed records of the projected topics from given offsets, from the archive and from
+ * Kafka, without a consumer group. Not thread-safe. Interrupting the calling thread aborts a
+ * blocking call.
  */
 final class ProjectionLogReader implements AutoCloseable {
-    
 
     /**
      * The maximum number of records per database transaction. Larger batches do not lower the cost
@@ -52,7 +52,10 @@ final class ProjectionLogReader implements AutoCloseable {
     ProjectionLogReader(KafkaAccess kafka) {
         this.kafka = kafka;
         this.reader =
-                LogReader.history(kafka, "the projection", Map.of(
+                LogReader.history(
+                        kafka,
+                        "the projection",
+                        Map.of(
                                 "max.poll.records",
                                 BATCH_RECORDS_MAX,
                                 "fetch.max.bytes",
@@ -92,22 +95,29 @@ final class ProjectionLogReader implements AutoCloseable {
         nextOffsets.clear();
         nextOffsets.putAll(positions);
         reader.assign(positions.keySet());
-        
+
         initialEndOffsets = reader.endOffsets(positions.keySet());
         Map<TopicPartition, Long> starts = new HashMap<>();
         positions.forEach((partition, position) -> {
-            
             if (position > initialEndOffsets.getOrDefault(partition, 0L)) {
                 throw gap(partition, position, "the log ends before that offset", null);
             }
-starts.put(partition, position > 0 || isKeptForever(partition) ? position : firstUseful(partition, accessLogSinceMs));
+            starts.put(
+                    partition,
+                    position > 0 || isKeptForever(partition)
+                            ? position
+                            : firstUseful(partition, accessLogSinceMs));
         });
         reader.seek(starts);
     }
 
     private long firstUseful(TopicPartition partition, long accessLogSinceMs) {
-        long sinceMs = partition.topic().equals(Topics.ACCESS_LOG.name()) ? Math.max(0, accessLogSinceMs) : 0;
-        OffsetAndTimestamp first = reader.offsetsForTimes(Map.of(partition, sinceMs)).get(partition);
+        long sinceMs =
+                partition.topic().equals(Topics.ACCESS_LOG.name())
+                        ? Math.max(0, accessLogSinceMs)
+                        : 0;
+        OffsetAndTimestamp first =
+                reader.offsetsForTimes(Map.of(partition, sinceMs)).get(partition);
         return first == null ? initialEndOffsets.getOrDefault(partition, 0L) : first.offset();
     }
 
@@ -118,7 +128,9 @@ starts.put(partition, position > 0 || isKeptForever(partition) ? position : firs
             records = reader.nextBatch();
         } catch (LogGapException e) {
             throw new ProjectionException(
-                    e.getMessage() + ". The tables cannot be built without them: restore the database from a backup that has projected these offsets", e);
+                    e.getMessage()
+                            + ". The tables cannot be built without them: restore the database from a backup that has projected these offsets",
+                    e);
         } catch (OffsetOutOfRangeException e) {
             TopicPartition partition = e.offsetOutOfRangePartitions().keySet().iterator().next();
             throw gap(

@@ -53,7 +53,11 @@ public final class ArchiveEndpoint {
             return;
         }
         if (!mayRead.test(role, query.topic())) {
-            var _ = reject(request.response(), 403, "the role %s may not read %s".formatted(role, query.topic()));
+            var _ =
+                    reject(
+                            request.response(),
+                            403,
+                            "the role %s may not read %s".formatted(role, query.topic()));
         } else if (!permits.tryAcquire()) {
             var _ = reject(request.response(), 503, "too many archive reads are in flight");
         } else {
@@ -85,7 +89,8 @@ public final class ArchiveEndpoint {
         }
     }
 
-    private void send(HttpServerResponse response, Function<HttpServerResponse, Future<Void>> reply) {
+    private void send(
+            HttpServerResponse response, Function<HttpServerResponse, Future<Void>> reply) {
         if (response.closed()) {
             permits.release();
             return;
@@ -106,7 +111,8 @@ public final class ArchiveEndpoint {
         String topic = request.getParam("topic", "");
         return new Query(
                 ArchivedTopics.find(topic)
-                        .orElseThrow(() -> new IllegalArgumentException("the topic is not archived")),
+                        .orElseThrow(
+                                () -> new IllegalArgumentException("the topic is not archived")),
                 Integer.parseInt(request.getParam("partition", "")),
                 Long.parseLong(request.getParam("from", "")),
                 Long.parseLong(request.getParam("to", "")),

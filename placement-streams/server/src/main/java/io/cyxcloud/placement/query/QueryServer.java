@@ -129,7 +129,8 @@ public final class QueryServer implements AutoCloseable {
                     "closing the connection of {}: its certificate is revoked",
                     QueryPeer.of(request.connection()));
             var _ = request.connection().close();
-        } else if (request.method().equals(HttpMethod.GET) && QueryProtocol.ARCHIVE_PATH.equals(request.path())) {
+        } else if (request.method().equals(HttpMethod.GET)
+                && QueryProtocol.ARCHIVE_PATH.equals(request.path())) {
             serveArchive(request);
         } else if (QueryPeer.of(request.connection())
                 .filter(peer -> ROLES.contains(peer.role()))

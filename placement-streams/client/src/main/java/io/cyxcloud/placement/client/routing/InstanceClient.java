@@ -150,9 +150,18 @@ final class InstanceClient implements AutoCloseable {
 
     /** Sends a GET request to one instance. The future fails if there is no response in time. */
     CompletableFuture<Reply> get(QueryEndpoint to, String target, long withinMs) {
-        return client.request(request(to, target).setMethod(HttpMethod.GET).setIdleTimeout(withinMs))
-                .compose(opened -> verified(opened).compose(HttpClientRequest::send)
-                        .compose(response -> boundedBody(response).map(body -> new Reply(response.statusCode(), response.headers(), body))))
+        return client.request(
+                        request(to, target).setMethod(HttpMethod.GET).setIdleTimeout(withinMs))
+                .compose(opened ->
+                        verified(opened)
+                                .compose(HttpClientRequest::send)
+                                .compose(response ->
+                                        boundedBody(response)
+                                                .map(body ->
+                                                        new Reply(
+                                                                response.statusCode(),
+                                                                response.headers(),
+                                                                body))))
                 .toCompletionStage()
                 .toCompletableFuture()
                 .orTimeout(withinMs, TimeUnit.MILLISECONDS);
@@ -258,11 +267,13 @@ final class InstanceClient implements AutoCloseable {
             return Future.failedFuture(
                     "the peer is not a placement instance, or its certificate is revoked");
         }
- return Future.succeededFuture(request);
+        return Future.succeededFuture(request);
     }
 
     private static Future<Buffer> body(HttpClientResponse response) {
-        return response.statusCode() == 200 ? boundedBody(response) : Future.failedFuture("status " + response.statusCode());
+        return response.statusCode() == 200
+                ? boundedBody(response)
+                : Future.failedFuture("status " + response.statusCode());
     }
 
     private static Future<Buffer> boundedBody(HttpClientResponse response) {

@@ -67,8 +67,10 @@ public final class RemoteArchive implements LogArchive, AutoCloseable {
                 case 200 ->
                         Optional.of(
                                 new Segment(
-                                        Long.parseLong(reply.headers().get(QueryProtocol.FROM_HEADER)),
-                                        Long.parseLong(reply.headers().get(QueryProtocol.TO_HEADER)),
+                                        Long.parseLong(
+                                                reply.headers().get(QueryProtocol.FROM_HEADER)),
+                                        Long.parseLong(
+                                                reply.headers().get(QueryProtocol.TO_HEADER)),
                                         Bytes.copyOf(reply.body().getBytes())));
                 case 204 -> Optional.empty();
                 default -> throw new IOException("status " + reply.status() + ": " + reply.body());

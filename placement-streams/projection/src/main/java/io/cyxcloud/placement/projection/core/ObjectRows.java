@@ -182,7 +182,8 @@ final class ObjectRows {
     }
 
     /** A redacted map is unknown, which is not the same as empty. */
-    private static @Nullable Map<String, String> known(Map<String, String> map, RecordCoordinates at) {
+    private static @Nullable Map<String, String> known(
+            Map<String, String> map, RecordCoordinates at) {
         return at.redacted() ? null : map;
     }
 
