@@ -28,6 +28,7 @@ import io.cyxcloud.events.topic.Topic.TopicRetention;
 import io.cyxcloud.events.usage.UsageEvent;
 import io.cyxcloud.events.value.ClusterMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,6 +43,13 @@ public final class Topics {
      * takes up to 1.6 MB as an event or a row, and Kafka's default is 1 MiB.
      */
     public static final int RECORD_BYTES_MAX = 2 << 20;
+
+    /**
+     * The Kafka settings of a compacted changelog. Kafka never compacts the active segment, so it
+     * has the smallest size that holds any record.
+     */
+    public static final Map<String, String> COMPACTED_SETTINGS =
+            Map.of("cleanup.policy", "compact", "segment.bytes", String.valueOf(RECORD_BYTES_MAX));
 
     public static final Topic<BucketCommand> BUCKET_COMMANDS =
             new Topic<>(

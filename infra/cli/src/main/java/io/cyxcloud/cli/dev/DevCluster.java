@@ -3,12 +3,12 @@ package io.cyxcloud.cli.dev;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.warmup.KernelWarmup;
 import io.cyxcloud.placement.projection.LocalPostgres;
+import io.cyxcloud.server.backup.BackupStore;
+import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.backup.BackupStore;
-import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.process.ChildProcess;
@@ -82,6 +82,7 @@ public final class DevCluster implements AutoCloseable {
             ConfigLoader base, CyxConfig config, DevDirectory directory, Consumer<String> report)
             throws IOException, InterruptedException {
         this.directory = directory;
+        directory.requireTopicPrefix(config.kafka().topicPrefix());
         OrphanProcesses.await(directory.pids());
         this.ports = DevPorts.assign(config, directory.root(), DevPorts.Counts.of(config.dev()));
         ports.requireFree();

@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 
 /** The data directory of a development cluster, locked by one process at a time. */
 public final class DevDirectory implements AutoCloseable {
+    private static final String TOPIC_PREFIX = "topic-prefix";
+
     /** The identity that CLI commands use. */
     static final PeerIdentity OPERATOR = new PeerIdentity(PeerRole.OPERATOR, "local");
 
@@ -118,6 +120,33 @@ public final class DevDirectory implements AutoCloseable {
     /** Returns a broker's log directory. */
     public Path broker(String name) {
         return root.resolve(name);
+    }
+
+    /** Returns the topic prefix of the cluster in a directory; empty if it has none. */
+    public static String topicPrefix(Path root) {
+        Path file = root.resolve(TOPIC_PREFIX);
+        try {
+            return Files.exists(file) ? Files.readString(file).strip() : "";
+        } catch (IOException e) {
+            throw new OperatorException(file + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Saves the topic prefix before the first start, and checks it on later ones. Another prefix
+     * would start an empty log over the nodes' data.
+     */
+    void requireTopicPrefix(String prefix) throws IOException {
+        String saved = topicPrefix(root);
+        if (saved.equals(prefix)) {
+            return;
+        }
+        if (Files.exists(credentials())) {
+            throw new OperatorException(
+                    "%s has a log with the topic prefix '%s': kafka.topicPrefix cannot be '%s'"
+                            .formatted(root, saved, prefix));
+        }
+        DurableFiles.replace(root.resolve(TOPIC_PREFIX), prefix + "\n");
     }
 
     /** Returns the file that holds the Kafka cluster id. */

@@ -47,12 +47,10 @@ final class DevPlan {
         this.ports = ports;
         this.authority = authority;
         this.base =
-                base.copy()
+                withBrokers(base.copy(), ports)
                         .tls(DevDirectory.operator(directory.root()), ORIGIN)
                         .setIfAbsent("ingest.bytesInFlightMax", BYTES_IN_FLIGHT)
                         .setIfAbsent("placement.sessionTimeout", SESSION_TIMEOUT)
-                        .set("kafka.bootstrapServers", ports.bootstrapServers(), ORIGIN)
-                        .set("kafka.replicationFactor", String.valueOf(replicas(ports)), ORIGIN)
                         .set("broker.host", "127.0.0.1", ORIGIN)
                         .set("placement.host", "127.0.0.1", ORIGIN)
                         .set("placement.query", ports.queryServers(), ORIGIN)
@@ -139,6 +137,14 @@ final class DevPlan {
     /** Returns a role's name: broker, broker-2 and so on. */
     static String name(RoleKind kind, int index) {
         return index == 0 ? kind.command() : kind.command() + "-" + (index + 1);
+    }
+
+    /** Without brokers of its own, the cluster uses the configured ones. */
+    private static ConfigLoader withBrokers(ConfigLoader config, DevPorts ports) {
+        return ports.brokers().isEmpty()
+                ? config
+                : config.set("kafka.bootstrapServers", ports.bootstrapServers(), ORIGIN)
+                        .set("kafka.replicationFactor", String.valueOf(replicas(ports)), ORIGIN);
     }
 
     private static int replicas(DevPorts ports) {

@@ -15,6 +15,7 @@ import io.cyxcloud.server.config.CyxConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -53,7 +54,8 @@ public final class BrokerChecks {
             int brokers = AdminFutures.get(admin.describeCluster().nodes()).size();
             found.add(
                     Diagnosis.ok("brokers", brokers + " reachable at " + kafka.bootstrapServers()));
-            List<Diagnosis> topics = TopicChecks.run(admin);
+            found.addAll(encryption(kafka.properties()));
+            List<Diagnosis> topics = TopicChecks.run(admin, config, brokers);
             found.addAll(topics);
             if (topics.stream().noneMatch(one -> one.grade() == Grade.PROBLEM)) {
                 found.add(DurabilityCheck.run(admin));
@@ -69,6 +71,20 @@ public final class BrokerChecks {
                             "start a broker ('cyxcloud broker', 'cyxcloud dev'), or correct kafka.bootstrapServers and tls.* (for an external Kafka, security.protocol in kafka.properties)"));
         }
         return found;
+    }
+
+    /** Warns if the client properties select a protocol without TLS. */
+    static List<Diagnosis> encryption(Map<String, String> properties) {
+        String protocol =
+                properties.getOrDefault("security.protocol", "SSL").toUpperCase(Locale.ROOT);
+        return protocol.endsWith("PLAINTEXT")
+                ? List.of(
+                        Diagnosis.warning(
+                                "brokers",
+                                "the connection uses %s: anyone on the network can read and forge the log"
+                                        .formatted(protocol),
+                                "use a listener with TLS, and set security.protocol to SSL or SASL_SSL in kafka.properties"))
+                : List.of();
     }
 
     private Admin admin() {

@@ -92,7 +92,10 @@ public final class BrokerOptions {
     }
 
     private void preset(ConfigLoader loader, DevPorts ports, TlsFiles certificate) {
-        loader.setIfAbsent("kafka.bootstrapServers", ports.bootstrapServers())
+        if (!ports.brokers().isEmpty()) {
+            loader.setIfAbsent("kafka.bootstrapServers", ports.bootstrapServers());
+        }
+        loader.setIfAbsent("kafka.topicPrefix", DevDirectory.topicPrefix(data))
                 .setIfAbsent("ingest.keyFile", DevDirectory.keyFile(data).toString())
                 .setIfAbsent("placement.query", ports.queryServers())
                 .setIfAbsent("projection.jdbcUrl", DevDatabase.jdbcUrl(ports.database()))

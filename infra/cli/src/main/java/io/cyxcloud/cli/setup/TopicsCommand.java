@@ -16,9 +16,36 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Creates and lists the event log's topics on the brokers. */
-@Command(name = "topics", description = "Create or list the topics of the event log.")
+/** Plans, creates and lists the event log's topics on the brokers. */
+@Command(name = "topics", description = "Plan, create or list the topics of the event log.")
 public final class TopicsCommand {
+    @Command(
+            name = "plan",
+            description =
+                    "Print the topics and ACLs that an external Kafka needs. Does not contact it.",
+            footer = {
+                "Examples:",
+                "  cyxcloud topics plan --set kafka.topicPrefix=prod.",
+                "  cyxcloud topics plan --script --principal 'User:CN={role}' > setup.sh"
+            })
+    int plan(
+            @Mixin ConfigOptions config,
+            @Option(
+                            names = "--principal",
+                            paramLabel = "PATTERN",
+                            defaultValue = "User:cyx-" + TopicPlan.ROLE,
+                            description =
+                                    "Kafka principal of each role. Without {role}, all roles share one (default: ${DEFAULT-VALUE}).")
+                    String principals,
+            @Option(
+                            names = "--script",
+                            description = "Print kafka-topics.sh and kafka-acls.sh commands.")
+                    boolean script) {
+        TopicPlan plan = new TopicPlan(config.loader().load().kafka(), principals);
+        System.out.print(script ? plan.script() : plan.tables());
+        return 0;
+    }
+
     @Command(
             name = "create",
             description =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.cyxcloud.cli.doctor.Diagnosis.Grade;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.server.broker.RequiredTopic;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import java.nio.file.Path;
@@ -88,6 +89,47 @@ class ChecksTest {
     }
 
     @Test
+    void countsTheReplicasThatATopicReallyHas() {
+        List<Node> one = List.of(new Node(1, "here", 9092));
+        var topic =
+                new TopicDescription(
+                        "t", false, List.of(new TopicPartitionInfo(0, one.getFirst(), one, one)));
+        var none = new Config(List.of());
+        var two = new Config(List.of(new ConfigEntry("min.insync.replicas", "2")));
+
+        assertThat(ReplicaChecks.of(topic, none, 1)).isEmpty();
+        assertThat(ReplicaChecks.of(topic, none, 3))
+                .extracting(Diagnosis::grade, Diagnosis::finding)
+                .containsExactly(tuple(Grade.WARNING, "t has 1 of 3 replicas"));
+        assertThat(ReplicaChecks.of(topic, two, 1))
+                .extracting(Diagnosis::grade)
+                .containsExactly(Grade.PROBLEM);
+    }
+
+    @Test
+    void aChangelogThatExpiresIsAProblem() {
+        var set =
+                new Config(
+                        List.of(
+                                new ConfigEntry("cleanup.policy", "compact,delete"),
+                                new ConfigEntry("segment.bytes", "1")));
+
+        assertThat(RequiredTopic.changelogs(new ConfigLoader().load().kafka()))
+                .isNotEmpty()
+                .allSatisfy(changelog ->
+                        assertThat(TopicChecks.settings(changelog, set))
+                                .extracting(Diagnosis::grade)
+                                .containsExactly(Grade.PROBLEM));
+    }
+
+    @Test
+    void warnsAboutConnectionsWithoutTls() {
+        assertThat(BrokerChecks.encryption(Map.of("security.protocol", "SASL_SSL"))).isEmpty();
+        assertThat(BrokerChecks.encryption(Map.of("security.protocol", "SASL_PLAINTEXT")))
+                .hasSize(1);
+    }
+
+    @Test
     void reportsOutOfSyncReplicas() {
         Node first = new Node(1, "here", 9092);
         Node second = new Node(2, "away", 9092);
@@ -99,7 +141,8 @@ class ChecksTest {
     private static List<Grade> replicas(@Nullable Node leader, List<Node> inSync) {
         List<Node> all = List.of(new Node(1, "here", 9092), new Node(2, "away", 9092));
         var partition = new TopicPartitionInfo(0, leader, all, inSync);
-        return TopicChecks.replicas(new TopicDescription("t", false, List.of(partition))).stream()
+        var topic = new TopicDescription("t", false, List.of(partition));
+        return ReplicaChecks.of(topic, new Config(List.of()), 2).stream()
                 .map(Diagnosis::grade)
                 .toList();
     }

@@ -43,6 +43,9 @@ public final class BrokerServer implements AutoCloseable {
      */
     private static final String PEER_TIMEOUT_MS = "5000";
 
+    /** The smallest segment that holds any record. */
+    private static final String SMALL_SEGMENT_BYTES = String.valueOf(Topics.RECORD_BYTES_MAX);
+
     private static final String CONTROLLER_LISTENER = "CONTROLLER";
     private static final String FORMATTED = "meta.properties";
     private static final String FORMAT_STAGING = "format.part";
@@ -204,6 +207,15 @@ public final class BrokerServer implements AutoCloseable {
                         Map.entry("min.insync.replicas", replicasInSyncMin),
                         Map.entry("offsets.topic.replication.factor", replicas),
                         Map.entry("offsets.topic.num.partitions", "4"),
+                        // Kafka compacts only closed segments, and its default size for these is
+                        // 100 MiB
+                        Map.entry("offsets.topic.segment.bytes", SMALL_SEGMENT_BYTES),
+                        Map.entry("transaction.state.log.segment.bytes", SMALL_SEGMENT_BYTES),
+                        // 8 MiB is the minimum; by default the metadata log keeps a segment of 1
+                        // GiB
+                        Map.entry("metadata.log.segment.bytes", "8388608"),
+                        Map.entry("metadata.log.max.record.bytes.between.snapshots", "4194304"),
+                        Map.entry("metadata.max.retention.bytes", "16777216"),
                         Map.entry("transaction.state.log.replication.factor", replicas),
                         Map.entry("transaction.state.log.num.partitions", "4"),
                         Map.entry("transaction.state.log.min.isr", replicasInSyncMin),

@@ -68,6 +68,10 @@ public record CyxConfig(
                     @Default("4")
                     @Range(min = 1, max = 1024)
                     int chunkPartitions,
+            @Doc(
+                            "size above which heartbeats, node commands and membership commands each expire before their three days; applies when the topics are created")
+                    @Default("2GiB")
+                    ByteSize transientSize,
             @Doc("how long startup may go without progress before it fails") @Default("5m")
                     Duration waitMax,
             @Doc(
@@ -86,6 +90,7 @@ public record CyxConfig(
                     replicationFactor,
                     objectPartitions,
                     chunkPartitions,
+                    transientSize,
                     waitMax,
                     diskFreeMin,
                     all);
@@ -532,9 +537,10 @@ public record CyxConfig(
                     @Default("4")
                     @Range(min = 1, max = 6)
                     int datacenters,
-            @Doc("number of brokers; cannot be changed after the first start")
+            @Doc(
+                            "number of brokers; 0: use the Kafka at kafka.bootstrapServers; cannot be changed after the first start")
                     @Default("1")
-                    @Range(min = 1, max = 5)
+                    @Range(min = 0, max = 5)
                     int brokers,
             @Doc("number of metadata instances; if more than one, each runs in a separate process")
                     @Default("1")

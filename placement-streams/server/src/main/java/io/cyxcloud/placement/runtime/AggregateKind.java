@@ -80,14 +80,13 @@ public enum AggregateKind {
     }
 
     /**
-     * Returns the Kafka settings of the store's changelog that differ from those of a compacted
-     * topic. A changelog that checkpoints cover loses records only by truncation, so that it is
-     * complete if it starts at offset 0.
+     * Returns the Kafka settings of the store's changelog. A changelog that checkpoints cover loses
+     * records only by truncation, so that it is complete if it starts at offset 0.
      */
     public Map<String, String> changelogSettings() {
         return isReplayable()
                 ? Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1")
-                : Map.of();
+                : Topics.COMPACTED_SETTINGS;
     }
 
     /** Returns whether the only input is a topic of commands whose senders wait for the replies. */

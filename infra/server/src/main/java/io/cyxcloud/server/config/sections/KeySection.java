@@ -80,6 +80,11 @@ public final class KeySection {
             }
 
             @Override
+            public boolean isDestroyed(String kekId) {
+                return ring().isDestroyed(kekId);
+            }
+
+            @Override
             public DataKey unwrap(WrappedKey wrapped) {
                 return ring().unwrap(wrapped);
             }
