@@ -8,6 +8,8 @@ import io.cyxcloud.perf.metadata.BenchMetadataCommand;
 import io.cyxcloud.perf.repair.BenchNodesCommand;
 import io.cyxcloud.perf.repair.BenchRebalanceCommand;
 import io.cyxcloud.perf.repair.BenchRepairCommand;
+import io.cyxcloud.perf.retention.BenchChurnCommand;
+import io.cyxcloud.perf.retention.BenchSpaceCommand;
 import io.cyxcloud.perf.s3.BenchS3Command;
 import io.cyxcloud.perf.transport.BenchTransportCommand;
 import picocli.CommandLine.Command;
@@ -25,6 +27,8 @@ import picocli.CommandLine.Command;
             BenchStoreCommand.class,
             BenchMetadataCommand.class,
             BenchFoldCommand.class,
+            BenchChurnCommand.class,
+            BenchSpaceCommand.class,
             BenchRepairCommand.class,
             BenchRebalanceCommand.class,
             BenchNodesCommand.class

@@ -7,12 +7,15 @@ import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.perf.s3.StoredObjects;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
@@ -25,6 +28,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +43,7 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
  * A complete cluster for benchmarks, with every role except the broker in this process. Not
  * thread-safe.
  */
-final class BenchCluster implements AutoCloseable {
+public final class BenchCluster implements AutoCloseable {
     private static final String ORIGIN = "bench";
     private static final String REPAIR = "repair";
     private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(5);
@@ -60,7 +64,8 @@ final class BenchCluster implements AutoCloseable {
     }
 
     /** Starts the cluster in an empty directory and returns once it accepts writes. */
-    static BenchCluster start(Path directory, Map<String, String> settings, Consumer<String> report)
+    public static BenchCluster start(
+            Path directory, Map<String, String> settings, Consumer<String> report)
             throws Exception {
         ConfigLoader loader = new ConfigLoader();
         loader.set("dev.dataDir", directory.toString(), ORIGIN).set("dev.console", "false", ORIGIN);
@@ -106,7 +111,7 @@ final class BenchCluster implements AutoCloseable {
     }
 
     /** Creates a client of the cluster's gateway. */
-    StoredObjects objects(int sizeBytes) {
+    public StoredObjects objects(int sizeBytes) {
         return new StoredObjects(
                 URI.create("http://127.0.0.1:" + cluster.ports().gateway()),
                 AwsBasicCredentials.create(
@@ -163,18 +168,26 @@ final class BenchCluster implements AutoCloseable {
         }
     }
 
-    /** Runs {@code cyxcloud rebalance} with {@code pause} or {@code resume}. */
-    void rebalance(String subcommand) {
-        int exit =
-                CyxCloud.commandLine()
-                        .execute(
-                                "rebalance",
-                                subcommand,
-                                "--data",
-                                config.dev().dataDir().toString());
+    /** Waits until no object is stored inline. */
+    public void awaitPacked() throws InterruptedException {
+        Metadata metadata = context.metadata(cluster.operatorConfig().load());
+        for (int number = 0; number < config.kafka().objectPartitions(); number++) {
+            int partition = number;
+            await(() ->
+                    metadata.inlineVersions(partition, Long.MAX_VALUE, Bytes.EMPTY, 1)
+                            .versions()
+                            .isEmpty());
+        }
+    }
+
+    /** Runs a {@code cyxcloud} command on this cluster. */
+    public void run(String... command) {
+        List<String> arguments = new ArrayList<>(List.of(command));
+        Collections.addAll(arguments, "--data", config.dev().dataDir().toString());
+        int exit = CyxCloud.commandLine().execute(arguments.toArray(String[]::new));
         if (exit != 0) {
             throw new IllegalStateException(
-                    "rebalance " + subcommand + " exited with code " + exit);
+                    String.join(" ", command) + " exited with code " + exit);
         }
     }
 

@@ -107,7 +107,7 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
         }
         cluster.awaitHealthy(NODES - joining.size());
         objects.store(Math.max(1, data.bytes() / OBJECT_BYTES));
-        cluster.rebalance("pause");
+        cluster.run("rebalance", "pause");
         for (String node : joining) {
             cluster.roles().start(node);
         }
@@ -115,10 +115,10 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
         var _ = load(objects);
 
         Phase before = load(objects);
-        cluster.rebalance("resume");
+        cluster.run("rebalance", "resume");
         Phase burst = load(objects);
         Phase steady = load(objects);
-        cluster.rebalance("pause");
+        cluster.run("rebalance", "pause");
         Phase after = load(objects);
 
         print("before", before, 0);

@@ -87,7 +87,7 @@ public final class BenchRepairCommand implements Callable<Integer> {
                 StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
             objects.store(Math.max(1, data.bytes() / OBJECT_BYTES));
             cluster.awaitDegraded(0);
-            cluster.rebalance("pause");
+            cluster.run("rebalance", "pause");
             List<String> victims = failureOrder(cluster.roles().nodeNames());
             for (int round = 0; round < rounds; round++) {
                 RebuildRate automatic = measureAutomaticRepair(cluster, victims.get(2 * round));
