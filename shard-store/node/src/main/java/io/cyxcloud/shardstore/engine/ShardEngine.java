@@ -257,8 +257,9 @@ public final class ShardEngine implements AutoCloseable {
     }
 
     /**
-     * Deletes a shard. Completes when the deletion is durable or the shard does not exist. Fails
-     * like {@link #put}, except that capacity limits do not apply.
+     * Deletes a shard. Completes when the deletion is durable and the payload of every record of
+     * the shard is destroyed, or the shard does not exist. Fails like {@link #put}, except that
+     * capacity limits do not apply.
      */
     public CompletableFuture<Void> delete(ShardId id) {
         RecordHeader header = RecordHeader.tombstone(id, clock.millis());
@@ -285,6 +286,11 @@ public final class ShardEngine implements AutoCloseable {
     public Optional<ShardStat> stat(ShardId id) {
         return closeGuard.callIfOpen(
                 () -> index.find(id).map(e -> new ShardStat(e.sizeBytes(), e.blake3())));
+    }
+
+    /** Returns whether a shard is deleted but not yet wiped. Deleting it again repeats the wipe. */
+    public boolean isWipePending(ShardId id) {
+        return closeGuard.callIfOpen(() -> index.isWipePending(id));
     }
 
     /** Visits a snapshot of all shards in key order. Blocks {@link #close} until it returns. */
@@ -441,7 +447,9 @@ public final class ShardEngine implements AutoCloseable {
                             closeGuard.callIfOpen(() ->
                                     switch (header.kind()) {
                                         case SHARD -> index.find(shard).map(IndexEntry::position);
-                                        case TOMBSTONE -> index.tombstone(shard);
+                                        case TOMBSTONE ->
+                                                index.tombstone(shard)
+                                                        .filter(_ -> !index.isWipePending(shard));
                                     });
                     if (now.equals(Optional.of(at))) {
                         visitor.accept(DurableChange.of(header, at.plus(header.recordBytes())));

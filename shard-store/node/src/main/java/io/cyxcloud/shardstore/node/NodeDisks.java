@@ -181,11 +181,16 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         Optional<NodeDisk> putTarget = putsInFlight.find(id);
         Optional<NodeDisk> disk;
         try {
-            disk = lookup(id).holderOrThrow();
+            disk = lookup(id).holderOrThrow().or(() -> putTarget).or(() -> wiping(id));
         } catch (ShardException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return disk.or(() -> putTarget).orElse(activeDisks().getFirst()).engine().delete(id);
+        return disk.orElse(activeDisks().getFirst()).engine().delete(id);
+    }
+
+    /** Returns the disk on which an earlier deletion of the shard has not finished. */
+    private Optional<NodeDisk> wiping(ShardId id) {
+        return activeDisks().stream().filter(disk -> disk.engine().isWipePending(id)).findFirst();
     }
 
     /** Reads a range of a shard from its disk. See {@link ShardEngine#read}. */

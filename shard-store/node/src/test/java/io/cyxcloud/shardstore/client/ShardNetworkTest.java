@@ -191,14 +191,17 @@ class ShardNetworkTest {
     void enforcesRolePermissions() throws Exception {
         var _ = server(LIMITS);
         shards.shards.put(shard(0), new byte[10]);
-        ShardClient operator = client(authority.issue("operator", "anna"));
-        assertFails(put(operator, shard(1), new byte[300_000]), ShardFailure.REJECTED);
-        assertThat(read(operator, shard(0), 0, 10)).hasSize(10);
-        ShardClient placement = client(authority.issue("placement", "p1"));
-        assertFails(placement.get(NODE, endpoint, shard(0), 0, 10), ShardFailure.REJECTED);
-        assertFails(placement.stat(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
-        placement.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
+        ShardClient relay = client(authority.issue("relay", "r1"));
+        assertFails(put(relay, shard(1), new byte[300_000]), ShardFailure.REJECTED);
+        assertFails(relay.get(NODE, endpoint, shard(0), 0, 10), ShardFailure.REJECTED);
+        assertFails(relay.stat(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
+        relay.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
         assertThat(shards.shards).containsOnlyKeys(shard(0));
+        for (String role : List.of("placement", "operator")) {
+            ShardClient allowed = client(authority.issue(role, "a"));
+            put(allowed, shard(1), new byte[10]).get(10, TimeUnit.SECONDS);
+            assertThat(read(allowed, shard(0), 0, 10)).hasSize(10);
+        }
     }
 
     @Test

@@ -196,7 +196,8 @@ class ShardUploadTest {
     @Test
     void enforcesRolePermissions() throws Exception {
         ShardClient operator = client(authority.issue("operator", "anna"));
-        ShardUpload upload = operator.open(NODE, endpoint, shard(0), 9);
+        ShardUpload upload =
+                client(authority.issue("relay", "r1")).open(NODE, endpoint, shard(0), 9);
         assertFails(upload.write(piece(content(9), 0, 9)), ShardFailure.REJECTED);
         assertThat(join(operator.list(NODE, endpoint, ShardRange.all(), 9)).shards()).isEmpty();
         assertFails(client(gatewayTls).delete(NODE, endpoint, shard(0)), ShardFailure.REJECTED);

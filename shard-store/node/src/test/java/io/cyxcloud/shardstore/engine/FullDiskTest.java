@@ -40,8 +40,19 @@ final class FullDiskTest {
     }
 
     @Test
+    void deletionFreesSpaceWithoutCompaction() {
+        long before = store.files.freeBytes();
+
+        assertThat(delete(1)).isEmpty();
+
+        assertThat(store.files.freeBytes()).as("one page pays for the tombstone").isEqualTo(before);
+    }
+
+    @Test
     void compactionNeedsNoFreeSpaceWhereHolesCanBePunched() throws IOException {
+        store.files.punchesHoles = false; // The dead shards keep their space.
         deleteAllButEveryThird();
+        store.files.punchesHoles = true;
         long before = store.usage.sizeBytes();
         leaveFree(0);
 

@@ -4,8 +4,10 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.engine.index.IndexChanges;
 import io.cyxcloud.shardstore.engine.index.IndexSource;
 import io.cyxcloud.shardstore.engine.index.ShardIndex;
+import io.cyxcloud.shardstore.engine.index.ShardIndex.DeadRecord;
 import io.cyxcloud.shardstore.engine.log.IndexEntry;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
+import io.cyxcloud.shardstore.protocol.ShardRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -28,6 +30,7 @@ final class MemoryIndex implements ShardIndex, IndexSource {
         final Map<ShardId, IndexEntry> shards = new HashMap<>();
         final Map<ShardId, LogPoint> tombstones = new HashMap<>();
         final Set<DeadRecord> dead = new HashSet<>();
+        final Set<ShardId> wipes = new HashSet<>();
         final Map<Long, Long> live = new HashMap<>();
         final Set<Long> obsolete = new HashSet<>();
         final Map<String, LogPoint> marks = new HashMap<>();
@@ -39,6 +42,7 @@ final class MemoryIndex implements ShardIndex, IndexSource {
             copy.shards.putAll(shards);
             copy.tombstones.putAll(tombstones);
             copy.dead.addAll(dead);
+            copy.wipes.addAll(wipes);
             copy.live.putAll(live);
             copy.obsolete.addAll(obsolete);
             copy.marks.putAll(marks);
@@ -51,6 +55,9 @@ final class MemoryIndex implements ShardIndex, IndexSource {
             changes.tombstones.forEach((shard, at) -> set(tombstones, shard, at));
             dead.addAll(changes.deadAdded);
             dead.removeAll(changes.deadRemoved);
+            changes.pendingWipes.forEach((shard, isPending) -> {
+                var _ = isPending ? wipes.add(shard) : wipes.remove(shard);
+            });
             changes.liveBytes.forEach((segment, bytes) -> set(live, segment, bytes));
             changes.obsolete.forEach((segment, isObsolete) -> {
                 if (isObsolete) {
@@ -132,16 +139,26 @@ final class MemoryIndex implements ShardIndex, IndexSource {
     }
 
     @Override
-    public Set<Long> segmentsWithDeadRecords(ShardId shard) {
-        Set<Long> segments = new HashSet<>();
+    public boolean isWipePending(ShardId shard) {
+        return visible.wipes.contains(shard);
+    }
+
+    @Override
+    public List<ShardId> pendingWipes() {
+        return visible.wipes.stream().sorted(ShardRange.ORDER).toList();
+    }
+
+    @Override
+    public List<DeadRecord> deadRecords(ShardId shard) {
+        List<DeadRecord> records = new ArrayList<>();
         for (DeadRecord dead : visible.dead) {
             // Comparing the chunk index first rejects most entries at a tenth of the cost.
             if (dead.shard().chunk().index() == shard.chunk().index()
                     && dead.shard().equals(shard)) {
-                segments.add(dead.segment());
+                records.add(dead);
             }
         }
-        return segments;
+        return records;
     }
 
     @Override

@@ -123,6 +123,29 @@ public final class SimulatedFiles implements SegmentFiles {
         segments.values().forEach(content -> content.powerOn(fate, random));
     }
 
+    /** Returns whether a segment contains these bytes, now or after a power cut. */
+    boolean contains(byte[] pattern) {
+        for (Content content : segments.values()) {
+            if (contains(content.bytes, content.sizeBytes, pattern)
+                    || content.unsynced.stream()
+                            .anyMatch(one -> contains(one.before, one.before.length, pattern))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean contains(byte[] bytes, int sizeBytes, byte[] pattern) {
+        int length = pattern.length;
+        for (int at = 0; at + length <= sizeBytes; at++) {
+            if (bytes[at] == pattern[0]
+                    && Arrays.equals(bytes, at, at + length, pattern, 0, length)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Flips a bit. The segment must have no unsynced writes. */
     void flipBit(long segment, long index, int bit) {
         existing(segment).bytes[(int) index] ^= (byte) (1 << bit);
@@ -161,7 +184,11 @@ public final class SimulatedFiles implements SegmentFiles {
             faults.step(
                     false,
                     () -> {
-                        Arrays.fill(content.bytes, start, end, (byte) 0);
+                        // Like a write, a hole may be lost in a power cut until it is synced.
+                        int length = Math.min(end, content.sizeBytes) - start;
+                        if (length > 0) {
+                            content.write(start, new byte[length]);
+                        }
                         content.holes.set(start / PAGE, end / PAGE);
                     });
         }

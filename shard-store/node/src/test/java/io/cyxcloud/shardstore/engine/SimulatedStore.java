@@ -26,11 +26,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -103,9 +105,7 @@ final class SimulatedStore {
 
     private static byte[] generateBytes(int number) {
         byte[] bytes = new byte[number % 5 == 0 ? number : number * 7919 % SIZE_BYTES_MAX];
-        for (int i = 0; i < bytes.length; i++) {
-            bytes[i] = (byte) (number * 31 + i * 7 + (i >> 8));
-        }
+        new Random(number).nextBytes(bytes);
         return bytes;
     }
 
@@ -188,6 +188,17 @@ final class SimulatedStore {
         byte[] bytes = new byte[blocks.readableBytes()];
         blocks.readBytes(bytes).release();
         return bytes;
+    }
+
+    /** Returns whether any page of a shard's payload is in the segments. Ignores tiny shards. */
+    boolean holdsPayload(int number) {
+        byte[] bytes = bytes(number);
+        for (int at = 0; at + 16 <= bytes.length; at += 2_048) {
+            if (files.contains(Arrays.copyOfRange(bytes, at, at + 16))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Asserts that the live byte counts used by compaction match the index. */

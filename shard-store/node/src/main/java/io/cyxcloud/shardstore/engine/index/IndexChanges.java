@@ -22,6 +22,9 @@ public final class IndexChanges {
     public final Set<ShardIndex.DeadRecord> deadAdded = new HashSet<>();
     public final Set<ShardIndex.DeadRecord> deadRemoved = new HashSet<>();
 
+    /** True sets and false clears {@link ShardIndex#isWipePending}. */
+    public final Map<ShardId, Boolean> pendingWipes = new HashMap<>();
+
     /** New live byte counts by segment. An empty value deletes the segment's row. */
     public final Map<Long, Optional<Long>> liveBytes = new HashMap<>();
 

@@ -5,12 +5,14 @@ import io.cyxcloud.shardstore.engine.log.IndexEntry;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
 import io.cyxcloud.shardstore.engine.log.RecordCodec;
 import io.cyxcloud.shardstore.engine.log.RecordHeader;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +29,7 @@ public final class IndexFold {
     private final ShardIndex index;
     private final SegmentUsage usage;
     private final IndexChanges changes = new IndexChanges();
-    private final Map<ShardId, Set<Long>> newDeadSegments = new HashMap<>();
+    private final Map<ShardId, List<ShardIndex.DeadRecord>> newDead = new HashMap<>();
     // The last lookup, because a put looks its shard up before it is folded.
     private @Nullable ShardId lastShard;
     private Optional<IndexEntry> lastEntry = Optional.empty();
@@ -67,13 +69,10 @@ public final class IndexFold {
 
     /** Returns whether an existing segment holds a dead record of the shard. */
     boolean hasDead(ShardId shard) {
-        Set<Long> segments = new HashSet<>(index.segmentsWithDeadRecords(shard));
-        segments.addAll(newDeadSegments.getOrDefault(shard, Set.of()));
-        return segments.stream()
-                .anyMatch(segment ->
-                        exists(segment)
-                                && !changes.deadRemoved.contains(
-                                        new ShardIndex.DeadRecord(shard, segment)));
+        return Stream.concat(
+                        index.deadRecords(shard).stream(),
+                        newDead.getOrDefault(shard, List.of()).stream())
+                .anyMatch(dead -> exists(dead.segment()) && !changes.deadRemoved.contains(dead));
     }
 
     public void add(RecordHeader header, LogPoint at) {
@@ -102,7 +101,11 @@ public final class IndexFold {
         if (before.isPresent() && before.get().equals(at)) {
             return;
         }
-        find(shard).ifPresent(entry -> markDead(shard, entry));
+        Optional<IndexEntry> live = find(shard);
+        if (live.isPresent()) {
+            markDead(shard, live.get());
+            changes.pendingWipes.put(shard, true);
+        }
         before.ifPresent(deleted -> dropTombstone(shard, deleted));
         changes.shards.put(shard, Optional.empty());
         changes.tombstones.put(shard, Optional.of(at));
@@ -110,10 +113,11 @@ public final class IndexFold {
     }
 
     private void markDead(ShardId shard, IndexEntry entry) {
-        ShardIndex.DeadRecord dead = new ShardIndex.DeadRecord(shard, entry.position().segment());
+        ShardIndex.DeadRecord dead =
+                new ShardIndex.DeadRecord(shard, entry.position(), entry.recordBytes());
         changes.deadRemoved.remove(dead);
         changes.deadAdded.add(dead);
-        newDeadSegments.computeIfAbsent(shard, key -> new HashSet<>()).add(dead.segment());
+        newDead.computeIfAbsent(shard, key -> new ArrayList<>()).add(dead);
         addLiveBytes(entry.position().segment(), -entry.recordBytes());
     }
 
@@ -125,21 +129,23 @@ public final class IndexFold {
     /**
      * Marks a segment as obsolete and drops the tombstones that are no longer needed without it.
      *
-     * @param shards the shards that have records in the segment
+     * @param records the shard records in the segment
      * @param deleted the shards that have tombstones in the segment
      * @param published tombstones at or after this position are unpublished and always kept
      * @return false if the segment still has live records; the caller must then discard this fold
      */
     public boolean markObsolete(
-            long segment, Set<ShardId> shards, Set<ShardId> deleted, LogPoint published) {
+            long segment,
+            List<ShardIndex.DeadRecord> records,
+            Set<ShardId> deleted,
+            LogPoint published) {
         changes.obsolete.put(segment, true);
-        for (ShardId shard : shards) {
-            ShardIndex.DeadRecord dead = new ShardIndex.DeadRecord(shard, segment);
+        Set<ShardId> candidates = new HashSet<>(deleted);
+        for (ShardIndex.DeadRecord dead : records) {
+            candidates.add(dead.shard());
             changes.deadAdded.remove(dead);
             changes.deadRemoved.add(dead);
         }
-        Set<ShardId> candidates = new HashSet<>(shards);
-        candidates.addAll(deleted);
         for (ShardId shard : candidates) {
             Optional<LogPoint> at = tombstone(shard);
             if (at.isPresent() && !isTombstoneNeeded(shard, at.get(), published)) {

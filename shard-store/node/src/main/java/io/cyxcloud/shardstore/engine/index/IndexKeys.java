@@ -16,7 +16,8 @@ import java.util.UUID;
  * <pre>
  *   s SHARD           position, size and hash of a shard
  *   t SHARD           position of the shard's tombstone
- *   d SHARD SEGMENT   the segment holds a dead record of the shard
+ *   d SHARD POSITION  size of a dead record of the shard
+ *   w SHARD           the shard is deleted, and its dead records are not yet wiped
  *   l SEGMENT         live bytes in the segment
  *   f SEGMENT         the segment is obsolete and its file may be deleted
  *   m c, m p, m u     log positions: checkpoint and reservations, published, scrubbed
@@ -25,6 +26,7 @@ import java.util.UUID;
  */
 final class IndexKeys {
     static final byte[] SHARDS = {'s'};
+    static final byte[] WIPES = {'w'};
     static final byte[] LIVE = {'l'};
     static final byte[] OBSOLETE = {'f'};
     static final byte[] FORMAT = {'m', 'v'};
@@ -52,7 +54,11 @@ final class IndexKeys {
     }
 
     static byte[] dead(ShardIndex.DeadRecord dead) {
-        return put('d', dead.shard(), Long.BYTES).putLong(dead.segment()).array();
+        return put('d', dead.shard(), POINT_BYTES).put(encode(dead.position())).array();
+    }
+
+    static byte[] wipe(ShardId shard) {
+        return put('w', shard, 0).array();
     }
 
     static byte[] live(long segment) {
@@ -69,8 +75,9 @@ final class IndexKeys {
         return new ShardId(new ChunkId(stream, in.getInt()), in.getShort());
     }
 
-    static long deadSegment(byte[] key) {
-        return ByteBuffer.wrap(key).getLong(1 + SHARD_BYTES);
+    static ShardIndex.DeadRecord dead(byte[] key, byte[] value) {
+        LogPoint at = point(Arrays.copyOfRange(key, 1 + SHARD_BYTES, key.length));
+        return new ShardIndex.DeadRecord(shard(key), at, number(value));
     }
 
     static long segment(byte[] key) {
@@ -113,6 +120,17 @@ final class IndexKeys {
 
     static long number(byte[] value) {
         return ByteBuffer.wrap(value).getLong();
+    }
+
+    /** Returns the smallest key after all keys with this prefix. */
+    static byte[] successor(byte[] prefix) {
+        int length = prefix.length;
+        while (prefix[length - 1] == (byte) 0xFF) { // The key type is a letter.
+            length--;
+        }
+        byte[] next = Arrays.copyOf(prefix, length);
+        next[length - 1]++;
+        return next;
     }
 
     static boolean startsWith(byte[] key, byte[] prefix) {

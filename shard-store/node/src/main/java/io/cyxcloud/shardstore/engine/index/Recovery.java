@@ -1,12 +1,12 @@
 package io.cyxcloud.shardstore.engine.index;
 
-import io.cyxcloud.shardstore.engine.log.AlignedBuffer;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
 import io.cyxcloud.shardstore.engine.log.RecordCodec;
 import io.cyxcloud.shardstore.engine.log.RecordHeader;
 import io.cyxcloud.shardstore.engine.log.SegmentFile;
 import io.cyxcloud.shardstore.engine.log.SegmentFiles;
 import io.cyxcloud.shardstore.engine.log.SegmentScan;
+import io.cyxcloud.shardstore.engine.log.SegmentWipe;
 import java.io.IOException;
 import java.util.List;
 import java.util.NavigableMap;
@@ -30,17 +30,20 @@ public final class Recovery {
     public record Result(ShardIndex index, SegmentUsage usage, LogPoint end) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
+    private static final int PAGE = RecordCodec.ALIGNMENT_BYTES;
     private static final int FOLD_COUNT_MAX = 4096;
 
     private final SegmentFiles files;
     private final ShardIndex index;
     private final SegmentUsage usage;
+    private final SegmentWipe wipe;
     private IndexFold fold;
 
     private Recovery(SegmentFiles files, ShardIndex index, SegmentUsage usage) {
         this.files = files;
         this.index = index;
         this.usage = usage;
+        this.wipe = new SegmentWipe(files);
         this.fold = new IndexFold(index, usage);
     }
 
@@ -93,7 +96,11 @@ public final class Recovery {
             throws IOException {
         syncReplayedSegments(sizes, from);
         LogPoint end = from;
-        SegmentScan scan = new SegmentScan(files);
+        SegmentScan scan =
+                new SegmentScan(
+                        files,
+                        (at, bytes) ->
+                                wipePadding(at, bytes, sizes.getOrDefault(at.segment(), 0L)));
         // Streamed records that were committed after the checkpoint had passed them.
         for (LogPoint at : index.reservations()) {
             Optional<RecordHeader> header = scan.read(at, sizes.getOrDefault(at.segment(), 0L));
@@ -141,14 +148,28 @@ public final class Recovery {
     }
 
     /**
-     * Erases the header of a torn record. Otherwise a later index rebuild would find it in the
-     * middle of the log, treat it as a corrupt shard and prefer it to an earlier intact copy.
+     * Erases a torn record. Otherwise a later index rebuild would find it in the middle of the log,
+     * treat it as a corrupt shard and prefer it to an earlier intact copy.
      */
     private void wipe(RecordHeader header, LogPoint at) throws IOException {
         LOG.warn("{} at {} was only partially written", header.shard(), at);
         try (SegmentFile file = files.open(at.segment())) {
-            file.write(AlignedBuffer.allocate(RecordCodec.ALIGNMENT_BYTES), at.offset());
+            // The payload goes first, because nothing could find it without the header.
+            wipe.range(file, at.plus(PAGE), header.recordBytes() - PAGE);
             file.sync();
+            wipe.range(file, at, PAGE);
+            file.sync();
+        }
+    }
+
+    /** Destroys what an interrupted upload or compaction wrote, which no deletion would find. */
+    private void wipePadding(LogPoint at, int lengthBytes, long sizeBytes) {
+        long bytes = Math.min(lengthBytes, sizeBytes - at.offset()) & -PAGE;
+        try (SegmentFile file = files.open(at.segment())) {
+            wipe.range(file, at.plus(PAGE), bytes - PAGE);
+            file.sync();
+        } catch (IOException e) {
+            LOG.warn("failed to wipe the unfinished record at {}", at, e);
         }
     }
 }

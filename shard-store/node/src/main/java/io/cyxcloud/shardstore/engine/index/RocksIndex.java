@@ -1,6 +1,7 @@
 package io.cyxcloud.shardstore.engine.index;
 
 import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.shardstore.engine.index.ShardIndex.DeadRecord;
 import io.cyxcloud.shardstore.engine.log.DiskErrors;
 import io.cyxcloud.shardstore.engine.log.IndexEntry;
 import io.cyxcloud.shardstore.engine.log.LogPoint;
@@ -27,8 +28,10 @@ import org.rocksdb.Holder;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
@@ -53,7 +56,7 @@ public final class RocksIndex implements ShardIndex {
     private static final int OPEN_FILES_MAX = 32;
     private static final int BLOOM_BITS = 10;
     private static final byte[] EMPTY_VALUE = {};
-    private static final byte[] FORMAT = {3};
+    private static final byte[] FORMAT = {4};
 
     private final BloomFilter bloom = new BloomFilter(BLOOM_BITS);
     private final Cache cache = new LRUCache(CACHE_BYTES);
@@ -149,10 +152,22 @@ public final class RocksIndex implements ShardIndex {
     }
 
     @Override
-    public Set<Long> segmentsWithDeadRecords(ShardId shard) {
-        Set<Long> segments = new HashSet<>();
-        scan(IndexKeys.deadPrefix(shard), (key, value) -> segments.add(IndexKeys.deadSegment(key)));
-        return segments;
+    public List<DeadRecord> deadRecords(ShardId shard) {
+        List<DeadRecord> records = new ArrayList<>();
+        scan(IndexKeys.deadPrefix(shard), (key, value) -> records.add(IndexKeys.dead(key, value)));
+        return records;
+    }
+
+    @Override
+    public boolean isWipePending(ShardId shard) {
+        return value(IndexKeys.wipe(shard)).isPresent();
+    }
+
+    @Override
+    public List<ShardId> pendingWipes() {
+        List<ShardId> shards = new ArrayList<>();
+        scan(IndexKeys.WIPES, (key, _) -> shards.add(IndexKeys.shard(key)));
+        return shards;
     }
 
     @Override
@@ -167,10 +182,14 @@ public final class RocksIndex implements ShardIndex {
                 set(batch, key, change.getValue().map(IndexKeys::encode));
             }
             for (DeadRecord dead : changes.deadAdded) {
-                batch.put(IndexKeys.dead(dead), EMPTY_VALUE);
+                batch.put(IndexKeys.dead(dead), IndexKeys.encode(dead.recordBytes()));
             }
             for (DeadRecord dead : changes.deadRemoved) {
                 batch.delete(IndexKeys.dead(dead));
+            }
+            for (var change : changes.pendingWipes.entrySet()) {
+                byte[] key = IndexKeys.wipe(change.getKey());
+                set(batch, key, change.getValue() ? Optional.of(EMPTY_VALUE) : Optional.empty());
             }
             for (var change : changes.liveBytes.entrySet()) {
                 byte[] key = IndexKeys.live(change.getKey());
@@ -321,7 +340,10 @@ public final class RocksIndex implements ShardIndex {
     }
 
     private void scan(byte[] prefix, BiConsumer<byte[], byte[]> visitor) {
-        try (var entries = db.newIterator()) {
+        // The bound stops the iterator from skipping over the deleted keys of later prefixes.
+        try (Slice end = new Slice(IndexKeys.successor(prefix));
+                ReadOptions bounded = new ReadOptions().setIterateUpperBound(end);
+                var entries = db.newIterator(bounded)) {
             entries.seek(prefix);
             while (entries.isValid() && IndexKeys.startsWith(entries.key(), prefix)) {
                 visitor.accept(entries.key(), entries.value());

@@ -26,7 +26,11 @@ public interface ShardIndex extends AutoCloseable {
     }
 
     /** A superseded or deleted shard record that is still in a segment. */
-    record DeadRecord(ShardId shard, long segment) {}
+    record DeadRecord(ShardId shard, LogPoint position, long recordBytes) {
+        public long segment() {
+            return position.segment();
+        }
+    }
 
     /** Returns a shard's entry, or empty if it was never stored or has been deleted. */
     Optional<IndexEntry> find(ShardId shard);
@@ -34,8 +38,14 @@ public interface ShardIndex extends AutoCloseable {
     /** Returns the position of the shard's live tombstone, if any. */
     Optional<LogPoint> tombstone(ShardId shard);
 
-    /** Returns the segments with dead records of a shard. May include deleted segments. */
-    Set<Long> segmentsWithDeadRecords(ShardId shard);
+    /** Returns the dead records of a shard. May include those in deleted segments. */
+    List<DeadRecord> deadRecords(ShardId shard);
+
+    /** Returns whether the shard was deleted and its dead records may still hold its payload. */
+    boolean isWipePending(ShardId shard);
+
+    /** Returns all shards for which {@link #isWipePending} holds. */
+    List<ShardId> pendingWipes();
 
     /** Applies the changes atomically. */
     void apply(IndexChanges changes);

@@ -35,7 +35,7 @@ import java.util.zip.CRC32C;
  * |                                                               | 56
  * |                BLAKE3 of the payload, 32 bytes                |
  * :                                                               :
- * |             flags: 1 streamed, all other bits zero            | 88
+ * |        flags: 1 streamed, 2 wiped, all other bits zero        | 88
  * |        header CRC32C: bytes 0 to 91 and the block CRCs        | 92
  * +---------------------------------------------------------------+
  * |        CRC32C of each 64 KiB block of the payload, n x 4      | 96
@@ -65,6 +65,7 @@ public final class RecordCodec {
     private static final byte VERSION = 1;
     private static final byte PADDING = 3;
     private static final int STREAMED = 1;
+    private static final int WIPED = 2;
     private static final int FLAGS_OFFSET = 88;
     private static final int CRC_OFFSET = HEADER_BYTES - Integer.BYTES;
 
@@ -194,6 +195,19 @@ public final class RecordCodec {
                         && in.getInt(32) % ALIGNMENT_BYTES == 0
                         && in.getInt(CRC_OFFSET) == headerCrc(in, 0, 0);
         return valid ? in.getInt(32) : 0;
+    }
+
+    /** Flags the first page of a record as wiped, and zeroes the payload in it. */
+    static void wipe(ByteBuffer page, RecordHeader header) {
+        int headerBytes = headerBytes(header.sizeBytes());
+        page.put(headerBytes, new byte[ALIGNMENT_BYTES - headerBytes]);
+        page.putInt(FLAGS_OFFSET, page.getInt(FLAGS_OFFSET) | WIPED);
+        page.putInt(CRC_OFFSET, headerCrc(page, 0, ShardLimits.blockCount(header.sizeBytes())));
+    }
+
+    /** Returns whether the valid header at index 0 belongs to a record without its payload. */
+    static boolean isWiped(ByteBuffer page) {
+        return (page.getInt(FLAGS_OFFSET) & WIPED) != 0;
     }
 
     private static boolean isAt(ByteBuffer header, LogPoint at) {

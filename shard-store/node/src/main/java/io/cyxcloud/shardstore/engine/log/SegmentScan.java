@@ -22,6 +22,12 @@ public final class SegmentScan {
         void accept(RecordHeader header, LogPoint at) throws IOException;
     }
 
+    /** Receives each padding region, whose length may extend beyond the end of the file. */
+    @FunctionalInterface
+    public interface PaddingVisitor {
+        void accept(LogPoint at, int lengthBytes) throws IOException;
+    }
+
     private record LocatedRecord(RecordHeader header, LogPoint at) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentScan.class);
@@ -33,6 +39,7 @@ public final class SegmentScan {
     private static final int UNREADABLE_MAX = 16;
 
     private final SegmentFiles files;
+    private final PaddingVisitor padding;
     // Grows on demand.
     private ByteBuffer window = ByteBuffer.allocate(0);
     private long windowFrom;
@@ -42,6 +49,11 @@ public final class SegmentScan {
     private boolean damaged;
 
     public SegmentScan(SegmentFiles files) {
+        this(files, (_, _) -> {});
+    }
+
+    public SegmentScan(SegmentFiles files, PaddingVisitor padding) {
+        this.padding = padding;
         this.files = files;
     }
 
@@ -74,7 +86,7 @@ public final class SegmentScan {
                 && !stopped) {
             Optional<RecordHeader> header = headerAt(at, sizeBytes);
             if (header.isEmpty()) {
-                int paddingBytes = paddingAt(at);
+                int paddingBytes = visitPadding(at);
                 damaged |= paddingBytes == 0;
                 at = at.plus(Math.max(paddingBytes, RecordCodec.ALIGNMENT_BYTES));
                 continue;
@@ -113,9 +125,22 @@ public final class SegmentScan {
     public Optional<RecordHeader> read(LogPoint at, long sizeBytes) throws IOException {
         window.limit(0);
         smallRecords = false;
-        return at.offset() + RecordCodec.HEADER_BYTES <= sizeBytes
-                ? headerAt(at, sizeBytes)
-                : Optional.empty();
+        if (at.offset() + RecordCodec.HEADER_BYTES > sizeBytes) {
+            return Optional.empty();
+        }
+        Optional<RecordHeader> header = headerAt(at, sizeBytes);
+        if (header.isEmpty()) {
+            var _ = visitPadding(at);
+        }
+        return header;
+    }
+
+    private int visitPadding(LogPoint at) throws IOException {
+        int lengthBytes = paddingAt(at);
+        if (lengthBytes > 0) {
+            padding.accept(at, lengthBytes);
+        }
+        return lengthBytes;
     }
 
     /** Stops the scan after the current record. Called by a visitor. */
@@ -181,6 +206,9 @@ public final class SegmentScan {
         int sizeBytes = found.header.sizeBytes();
         int blockCount = ShardLimits.blockCount(sizeBytes);
         ByteBuffer page = window.slice((int) (found.at.offset() - windowFrom), headerBytes(found));
+        if (RecordCodec.isWiped(page)) {
+            return true; // It was complete, and a later tombstone has deleted it.
+        }
         int[] crcs = RecordCodec.crcs(page, 0, blockCount);
         ByteBuffer block = ByteBuffer.allocate(Math.min(ShardLimits.BLOCK_SIZE_BYTES, sizeBytes));
         for (int index = 0; index < blockCount; index++) {

@@ -54,6 +54,7 @@ public final class SegmentWriter implements AutoCloseable {
     private final long segmentSizeBytesMax;
     private final SizeListener sizes;
     private final PageBuffer buffer;
+    private final SegmentWipe wipe;
     // In log order. The last one is the newest segment.
     private final List<WritableSegment> segments = new ArrayList<>();
 
@@ -64,6 +65,7 @@ public final class SegmentWriter implements AutoCloseable {
         this.files = files;
         this.segmentSizeBytesMax = segmentSizeBytesMax;
         this.sizes = sizes;
+        this.wipe = new SegmentWipe(files);
         Long size = files.sizes().get(end.segment());
         SegmentFile file = size == null ? files.create(end.segment()) : files.open(end.segment());
         if (size != null && size > end.offset()) {
@@ -281,6 +283,9 @@ public final class SegmentWriter implements AutoCloseable {
             retire(segment);
         }
         if (reservation.endOffset() < segment.allocatedTo) {
+            if (!reservation.committed) {
+                wipeAborted(reservation);
+            }
             // The page after the used bytes holds the padding header.
             int keptBytes = (reservation.committed ? reservation.writtenBytes : 0) + PAGE;
             punchHole(at.plus(keptBytes), reservation.regionBytes() - keptBytes);
@@ -291,6 +296,17 @@ public final class SegmentWriter implements AutoCloseable {
                 segment.trim();
             }
             sizes.onSize(segment.number, segment.allocatedTo);
+        }
+    }
+
+    /** It may be a copy of a shard that has just been deleted. */
+    private void wipeAborted(Reservation reservation) {
+        LogPoint at = reservation.position();
+        try (SegmentFile file = files.open(at.segment())) {
+            wipe.range(file, at.plus(PAGE), reservation.writtenBytes - PAGE);
+            file.sync();
+        } catch (IOException e) {
+            LOG.warn("failed to wipe the aborted record at {}; compaction will remove it", at, e);
         }
     }
 

@@ -174,7 +174,7 @@ public final class Compactor {
             }
         }
         files.ensureHeadroom(0);
-        if (!log.markObsolete(segment, plan.shards, plan.deleted)) {
+        if (!log.markObsolete(segment, plan.records, plan.deleted)) {
             defer(segment, Long.MAX_VALUE);
             return false;
         }
@@ -228,6 +228,13 @@ public final class Compactor {
         pendingDeletion = OptionalLong.empty();
     }
 
+    /** A shard that was deleted after the segment was scanned is wiped, not corrupt. */
+    private void reportUnreadable(LocatedRecord found, RuntimeException failure) {
+        if (!isDeadShard(found)) {
+            listener.onCorrupt(found.header.shard(), String.valueOf(failure.getMessage()));
+        }
+    }
+
     /** Whether a durable later record has replaced or deleted this copy of a shard. */
     private boolean isDeadShard(LocatedRecord found) {
         return found.header.kind() == RecordKind.SHARD
@@ -256,7 +263,7 @@ public final class Compactor {
 
     /** The contents of a segment, and the live records that must be copied. */
     private final class CompactionPlan {
-        final Set<ShardId> shards = new HashSet<>();
+        final List<ShardIndex.DeadRecord> records = new ArrayList<>();
         final Set<ShardId> deleted = new HashSet<>();
         final List<LocatedRecord> dead = new ArrayList<>();
         List<LocatedRecord> waiting = new ArrayList<>();
@@ -266,7 +273,7 @@ public final class Compactor {
             boolean isLive =
                     switch (header.kind()) {
                         case SHARD -> {
-                            shards.add(shard);
+                            records.add(new ShardIndex.DeadRecord(shard, at, header.recordBytes()));
                             yield index.find(shard)
                                     .filter(e -> e.position().equals(at))
                                     .isPresent();
@@ -324,7 +331,7 @@ public final class Compactor {
             if (!(e instanceof ShardException)) {
                 throw e;
             }
-            listener.onCorrupt(header.shard(), String.valueOf(e.getMessage()));
+            reportUnreadable(found, e);
             return Optional.empty();
         }
         RecordHeader copy =
@@ -373,7 +380,7 @@ public final class Compactor {
             record.setSource(found.at);
             return Optional.of(record);
         } catch (ShardException e) {
-            listener.onCorrupt(header.shard(), String.valueOf(e.getMessage()));
+            reportUnreadable(found, e);
             return Optional.empty();
         }
     }

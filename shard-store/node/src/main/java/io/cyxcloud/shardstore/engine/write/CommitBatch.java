@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,15 @@ final class CommitBatch {
         fold.add(record.header(), at);
         written.add(record);
         bytes += record.recordBytes();
+    }
+
+    /** Returns the shards of all deletions, including repeated ones. */
+    List<ShardId> deletedShards() {
+        return Stream.concat(written.stream(), noOps.stream())
+                .filter(record -> record.purpose() == PendingRecord.Purpose.DELETE)
+                .map(record -> record.header().shard())
+                .distinct()
+                .toList();
     }
 
     void fail(ShardException failure) {

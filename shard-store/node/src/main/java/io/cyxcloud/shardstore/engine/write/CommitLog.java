@@ -20,6 +20,7 @@ import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.function.LongConsumer;
@@ -48,6 +49,7 @@ public final class CommitLog implements AutoCloseable {
     private final ShardIndex index;
     private final SegmentUsage usage;
     private final SegmentWriter writer;
+    private final DeletedPayloads deletedPayloads;
     private final EngineConfig config;
     private final EngineListener listener;
     private final LongConsumer onSuspectSegment;
@@ -77,6 +79,9 @@ public final class CommitLog implements AutoCloseable {
                 new SegmentWriter(
                         files, recovered.end(), config.segmentSizeBytesMax(), usage::setSizeBytes);
         this.end = recovered.end();
+        // The owner of the callback is still being constructed.
+        new DeletedPayloads(files, index, usage, _ -> {}).wipeAllPending();
+        this.deletedPayloads = new DeletedPayloads(files, index, usage, onSuspectSegment);
     }
 
     /** Returns the position before which the log is durable and has no reservations. */
@@ -169,10 +174,10 @@ public final class CommitLog implements AutoCloseable {
      * @return false if the segment still has live records
      */
     public synchronized boolean markObsolete(
-            long segment, Set<ShardId> shards, Set<ShardId> deleted) {
+            long segment, List<ShardIndex.DeadRecord> records, Set<ShardId> deleted) {
         IndexFold fold = new IndexFold(index, usage);
         if (readOnlyReason != null
-                || !fold.markObsolete(segment, shards, deleted, index.published())) {
+                || !fold.markObsolete(segment, records, deleted, index.published())) {
             return false;
         }
         apply(fold);
@@ -241,8 +246,8 @@ public final class CommitLog implements AutoCloseable {
     }
 
     private void append(CommitBatch batch) throws IOException {
+        LogPoint at = writer.end();
         if (!batch.written.isEmpty()) {
-            LogPoint at = writer.end();
             LogPoint durable = writer.durableEnd();
             try {
                 writer.append(batch.written, batch.bytes);
@@ -261,13 +266,39 @@ public final class CommitLog implements AutoCloseable {
                 throw e;
             }
             updateStatus();
-            for (PendingRecord record : batch.written) {
-                at = at.plus(record.recordBytes());
-                acknowledge(record, at.compareTo(end) < 0 ? at : end);
-            }
         }
-        for (PendingRecord record : batch.noOps) {
-            record.succeed();
+        complete(batch, at);
+    }
+
+    /**
+     * Completes a durable batch that starts at {@code from}, in log order. Its deletions are wiped
+     * together, just before the first of them is acknowledged.
+     */
+    private void complete(CommitBatch batch, LogPoint from) {
+        Map<ShardId, Exception> unwiped = null;
+        LogPoint at = from;
+        int writtenCount = batch.written.size();
+        for (int i = 0; i < writtenCount + batch.noOps.size(); i++) {
+            boolean written = i < writtenCount;
+            PendingRecord record =
+                    written ? batch.written.get(i) : batch.noOps.get(i - writtenCount);
+            Exception failure = null;
+            if (record.purpose() == PendingRecord.Purpose.DELETE) {
+                if (unwiped == null) {
+                    unwiped = deletedPayloads.wipe(batch.deletedShards());
+                }
+                failure = unwiped.get(record.header().shard());
+            }
+            at = at.plus(record.recordBytes());
+            if (failure != null) {
+                // No event is published, so the deletion is sent again and repeats the wipe.
+                String reason = "cannot wipe the deleted shard: " + failure.getMessage();
+                record.fail(new ShardException(ShardFailure.UNAVAILABLE, reason, failure));
+            } else if (written) {
+                acknowledge(record, at.compareTo(end) < 0 ? at : end);
+            } else {
+                record.succeed();
+            }
         }
     }
 
