@@ -3,7 +3,7 @@
   (list "broker" (list 9092) (list "broker" "topics" "placement" "node" "repair" "gateway" "console"))
   (list "broker" (list 9093) (list "broker"))
   (list "placement" (list 7001) (list "placement" "node" "repair" "gateway" "console"))
-  (list "node" (list 7101) (list "node" "repair" "gateway" "console")) }}
+  (list "node" (list 7101) (list "placement" "node" "repair" "gateway" "console")) }}
 {{- range $rules }}
 {{- $role := first . }}
 ---

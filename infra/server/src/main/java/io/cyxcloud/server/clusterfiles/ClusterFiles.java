@@ -7,7 +7,6 @@ import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectVersion;
-import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ListedObject;
@@ -27,7 +26,6 @@ import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.ingest.DataPath;
-import io.cyxcloud.ingest.api.BodySource;
 import io.cyxcloud.ingest.api.StreamWriter;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyRing;
@@ -41,7 +39,6 @@ import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.wiring.PlacedChunkDirectory;
 import io.cyxcloud.shardstore.client.ShardClient;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -103,7 +100,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
         var directory = new PlacedChunkDirectory(cluster, metadata);
         this.writer =
                 new DataPath(
-                                FileRead.INGEST,
+                                FileStream.INGEST,
                                 directory,
                                 inventory.transport(),
                                 keys,
@@ -337,25 +334,8 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
     private StreamManifest store(
             String name, StorageClass storageClass, StreamId stream, byte[] content)
             throws IOException {
-        ByteBuffer format = ByteBuffer.wrap(new byte[] {FileRead.FORMAT});
-        ByteBuffer rest = ByteBuffer.wrap(content);
-        BodySource body =
-                into -> {
-                    ByteBuffer from = format.hasRemaining() ? format : rest;
-                    int count = Math.min(from.remaining(), into.remaining());
-                    into.put(from.slice(from.position(), count));
-                    from.position(from.position() + count);
-                    return count == 0 ? -1 : count;
-                };
-        var origin =
-                new StreamOrigin(
-                        SystemBucket.NAME, name, null, 0, Map.of(), Map.of(), Map.of(), null);
         try {
-            StreamManifest manifest =
-                    writer.withOrigin(origin)
-                            .write(stream, storageClass, body, content.length + 1L);
-            assert manifest.chunkCount() == 1;
-            return manifest;
+            return FileStream.write(writer, name, storageClass, stream, content);
         } catch (IngestException e) {
             if (e.kind() != IngestException.Kind.KEY) { // That fails before the first shard.
                 var _ = abandon(stream);

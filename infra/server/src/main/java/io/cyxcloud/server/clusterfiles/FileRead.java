@@ -12,9 +12,6 @@ import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.ingest.DataPath;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.api.ChunkTarget;
-import io.cyxcloud.ingest.api.IngestConfig;
-import io.cyxcloud.ingest.core.ChunkPlan;
-import io.cyxcloud.ingest.core.ChunkSizing;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.read.LabelReader.LabelledChunk;
@@ -29,7 +26,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,26 +36,6 @@ import org.jspecify.annotations.Nullable;
  * distinguish a damaged stream from an outage. Use an instance for one call.
  */
 final class FileRead {
-    /** The first byte of every stream. It gives an empty file a chunk, and therefore a label. */
-    static final byte FORMAT = 1;
-
-    /** Bounds how long an unfinished write keeps its shards, and how long a writer may pause. */
-    static final Duration LEASE = Duration.ofHours(1);
-
-    /** A file is one chunk, so one label and one set of shards describe it. */
-    static final IngestConfig INGEST =
-            new IngestConfig(
-                    new ChunkSizing.Fixed(ChunkPlan.CHUNK_SIZE_BYTES_MAX),
-                    0,
-                    32 << 20,
-                    IngestConfig.DEFAULT.stripesInFlightMax(),
-                    1,
-                    IngestConfig.DEFAULT.admissionTimeoutMs(),
-                    IngestConfig.DEFAULT.hedgeDelayMinMs(),
-                    IngestConfig.DEFAULT.hedgeDelayMaxMs(),
-                    LEASE.toMillis(),
-                    IngestConfig.STALL_GRACE_MS_DEFAULT);
-
     private final ChunkLocation location;
     private final DataPath path;
     private volatile @Nullable ShardException outage;
@@ -78,7 +54,7 @@ final class FileRead {
         this.location = location;
         this.path =
                 new DataPath(
-                        INGEST,
+                        FileStream.INGEST,
                         new OneChunk(location, nodes),
                         new Observed(transport),
                         keys,
@@ -114,7 +90,7 @@ final class FileRead {
             requireDamage(e);
             return Optional.empty();
         }
-        if (format.get(0) != FORMAT) {
+        if (format.get(0) != FileStream.FORMAT) {
             throw new IOException(
                     "stream %s has format %d, which only a newer version of CyxCloud can read"
                             .formatted(manifest.stream(), format.get(0)));

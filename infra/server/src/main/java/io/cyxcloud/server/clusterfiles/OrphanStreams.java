@@ -94,7 +94,7 @@ final class OrphanStreams {
             long directory = FileStreamIds.directory(fragment.stream());
             long sinceMs = fragmentSinceMs.getOrDefault(fragment.stream(), nowMs);
             seen.put(fragment.stream(), sinceMs);
-            if (nowMs - sinceMs > FileRead.LEASE.toMillis()
+            if (nowMs - sinceMs > FileStream.LEASE.toMillis()
                     && (directories.contains(directory) || emptied.containsKey(directory))) {
                 delete(fragment);
             }

@@ -3,8 +3,11 @@ package io.cyxcloud.server.console;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.server.console.core.EventFilter;
 import io.cyxcloud.server.json.EventJson;
 import java.util.HashMap;
@@ -102,6 +105,14 @@ public final class EventBroadcaster implements AutoCloseable {
         }
     }
 
+    private static boolean isAboutSystemBucket(Object value) {
+        return switch (value) {
+            case ObjectEvent event -> event.bucket().equals(SystemBucket.ID);
+            case ObjectCommand.ForBucket command -> command.bucket().equals(SystemBucket.ID);
+            default -> false;
+        };
+    }
+
     private void dispatch(EventFeed.Entry entry) {
         String topic = entry.topic().baseName();
         if (listeners.values().stream().noneMatch(filter -> filter.includesTopic(topic))) {
@@ -112,6 +123,9 @@ public final class EventBroadcaster implements AutoCloseable {
             value = entry.value();
         } catch (RuntimeException e) {
             LOG.warn("{} {} cannot be read: {}", topic, entry.position(), e.toString());
+            return;
+        }
+        if (isAboutSystemBucket(value)) {
             return;
         }
         JsonNode rendered = EventJson.render(value);

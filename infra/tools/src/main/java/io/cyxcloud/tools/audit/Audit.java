@@ -6,8 +6,11 @@ import io.cyxcloud.events.query.ListedVersion;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.PartPage;
 import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.state.BucketState;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.shardstore.client.ShardClient;
@@ -34,6 +37,17 @@ public final class Audit {
     private static final Duration RECHECK_DELAY = Duration.ofSeconds(3);
 
     private static final int BUCKETS_PER_PAGE = 1_000;
+
+    /** It has no row in the metadata, but the log's backup in it needs the same checks. */
+    private static final BucketRow SYSTEM_BUCKET =
+            new BucketRow(
+                    SystemBucket.NAME,
+                    SystemBucket.ID,
+                    "",
+                    "",
+                    0,
+                    new BucketState.BucketActive(),
+                    new CommandId(SystemBucket.ID.value()));
 
     /**
      * The audit's counts and findings.
@@ -90,7 +104,8 @@ public final class Audit {
                         .flatMap(List::stream)
                         // unless it is resolved, a bucket whose deletion is pending looks deleted
                         .flatMap(listed -> metadata.resolve(listed.name()).stream());
-        return run(buckets.iterator(), nodes.map().nodes());
+        return run(
+                Stream.concat(Stream.of(SYSTEM_BUCKET), buckets).iterator(), nodes.map().nodes());
     }
 
     /** Audits the streams that one bucket references. */

@@ -2,13 +2,17 @@ package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.query.ObjectCount;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.runtime.CachedRowCounter;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Counts object rows per bucket. Key order delivers the rows grouped by bucket. */
+/**
+ * Counts object rows per bucket, except the system bucket. Key order delivers the rows grouped by
+ * bucket.
+ */
 final class ObjectRowCounter implements CachedRowCounter.Tally<List<ObjectCount>> {
     /**
      * The maximum number of buckets that are counted individually. Each takes 40 bytes in the
@@ -26,6 +30,9 @@ final class ObjectRowCounter implements CachedRowCounter.Tally<List<ObjectCount>
     @Override
     public void add(Bytes key, byte[] row) {
         BucketId rowBucket = ObjectKeys.bucketOf(key);
+        if (rowBucket.equals(SystemBucket.ID)) {
+            return;
+        }
         if (!rowBucket.equals(bucket)) {
             finishBucket();
             bucket = rowBucket;

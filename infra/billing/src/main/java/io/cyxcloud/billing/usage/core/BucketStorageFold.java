@@ -9,6 +9,7 @@ import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.events.value.UploadId;
 import java.nio.ByteBuffer;
 
@@ -40,6 +41,9 @@ final class BucketStorageFold {
     }
 
     void apply(ObjectEvent event, long atMs) {
+        if (event.bucket().equals(SystemBucket.ID)) {
+            return;
+        }
         switch (event) {
             case ObjectCommitted committed -> {
                 BucketId bucket = committed.bucket();

@@ -27,6 +27,7 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Retention;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
@@ -43,6 +44,9 @@ final class ObjectRows {
     private ObjectRows() {}
 
     static void write(ObjectEvent event, RecordCoordinates at, RowChanges out) {
+        if (event.bucket().equals(SystemBucket.ID)) {
+            return;
+        }
         switch (event) {
             case ObjectCommitted committed -> committed(committed, at, out);
             case DeleteMarkerCreated created -> markerCreated(created, out);

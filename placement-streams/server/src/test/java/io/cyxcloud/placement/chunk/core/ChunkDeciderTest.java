@@ -3,6 +3,7 @@ package io.cyxcloud.placement.chunk.core;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
@@ -14,10 +15,12 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.chunk.core.ChunkState.Chunk;
 import io.cyxcloud.placement.model.StreamWrites;
 import io.cyxcloud.placement.object.core.Given;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +72,19 @@ class ChunkDeciderTest {
     }
 
     @Test
+    void anUnplacedSystemStreamIsKeptUntilItIsAbandoned() {
+        var stream = new StreamId(UUID.fromString("ffffc700-0000-8000-0000-000000000001"));
+        state.apply(decider.decide(state, StreamWrites.stored(stream, 0, 0), NOW_MS));
+
+        assertThat(sweep(stream, NOW_MS, true)).isEmpty();
+        assertThat(requireNonNull(state.stream).dueMs()).isZero();
+        assertThat(sweep(stream, 2 * NOW_MS, true)).isEmpty();
+
+        state.apply(decider.decide(state, new StreamAbandoned(stream, NOW_MS)));
+        assertThat(sweep(stream, 2 * NOW_MS, true)).containsExactly(NODE);
+    }
+
+    @Test
     void aPlacementSuppliesTheLeaseOfAnUnplacedStream() {
         state.apply(decider.decide(state, StreamWrites.stored(STREAM, 0, 0), NOW_MS));
         state.apply(decider.decide(state, StreamWrites.placed(STREAM, NOW_MS, NOW_MS + 5_000)));
@@ -103,9 +119,13 @@ class ChunkDeciderTest {
 
     /** Decides the stream at a watermark, and returns the nodes that must delete a shard. */
     private List<NodeId> sweep(long logMs, boolean leasesAreFinal) {
+        return sweep(STREAM, logMs, leasesAreFinal);
+    }
+
+    private List<NodeId> sweep(StreamId stream, long logMs, boolean leasesAreFinal) {
         var decision =
                 new GarbageDecider(LIMITS, UnavailableNodes.NONE, logMs, logMs, leasesAreFinal)
-                        .decide(state, STREAM, requireNonNull(state.stream), 10);
+                        .decide(state, stream, requireNonNull(state.stream), 10);
         state.stream = decision.row();
         decision.chunks().forEach(state::apply);
         return decision.chunks().stream()

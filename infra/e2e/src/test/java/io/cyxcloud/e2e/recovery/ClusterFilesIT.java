@@ -1,0 +1,108 @@
+package io.cyxcloud.e2e.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.server.backup.BackupStore;
+import io.cyxcloud.server.clusterfiles.ClusterFiles;
+import io.cyxcloud.server.clusterfiles.NodeFiles;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.testkit.Seeds;
+import io.cyxcloud.testkit.cluster.SharedCluster;
+import io.cyxcloud.testkit.cluster.TestCluster;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Stores backup files in a running cluster, with the permissions of a metadata instance. */
+@ExtendWith(SharedCluster.class)
+final class ClusterFilesIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final String LARGE = "files-test/a/large";
+    private static final String RACED = "files-test/a/raced";
+    private static final String ORPHAN = "files-test/a/orphan";
+
+    @Test
+    void storesRewritesAndPurgesFiles(TestCluster cluster) throws Exception {
+        CyxConfig config = cluster.roles().configuration("placement").load();
+        try (ProcessContext context = ProcessContext.connect(config, false, _ -> {});
+                ClusterFiles files = ClusterFiles.open(config, context, context.metadata(config))) {
+            Metadata metadata = context.metadata(config);
+            NodeFiles onNodes = files.nodeFiles();
+            byte[] large = new byte[BackupStore.FILE_BYTES_MAX];
+            new Random(Seeds.next()).nextBytes(large);
+            assertThat(files.create(LARGE, large)).isTrue();
+            assertThat(files.create(LARGE, new byte[1])).isFalse();
+            assertThat(Arrays.equals(files.find(LARGE).orElseThrow(), large)).isTrue();
+            assertThat(Arrays.equals(onNodes.find(LARGE).orElseThrow(), large)).isTrue();
+
+            // The loser of a race is not aware of it until its commit.
+            byte[] winner = {1};
+            Metadata raced = beforeCommit(metadata, () -> files.create(RACED, winner));
+            try (ClusterFiles loser = ClusterFiles.open(config, context, raced)) {
+                assertThat(loser.create(RACED, new byte[] {2})).isFalse();
+            }
+            assertThat(files.find(RACED)).hasValue(winner);
+            awaitOnlyWrite(onNodes, winner);
+
+            WrappedKey key = files.key(RACED).orElseThrow();
+            assertThat(files.rewrite(RACED)).isTrue();
+            assertThat(files.key(RACED).orElseThrow()).isNotEqualTo(key);
+            assertThat(files.find(RACED)).hasValue(winner);
+            awaitOnlyWrite(onNodes, winner);
+
+            // A writer dies before its commit.
+            Metadata dying =
+                    beforeCommit(
+                            metadata,
+                            () -> {
+                                throw new IllegalStateException("killed");
+                            });
+            try (ClusterFiles killed = ClusterFiles.open(config, context, dying)) {
+                assertThatThrownBy(() -> killed.create(ORPHAN, new byte[0])).hasMessage("killed");
+            }
+            assertThat(files.list("files-test/")).containsExactly(LARGE, RACED);
+            assertThat(onNodes.list("files-test/")).containsExactly(LARGE, ORPHAN, RACED);
+            assertThat(files.removeOrphans(_ -> false)).isEmpty();
+            assertThat(files.removeOrphans(name -> name.startsWith("files-test/")))
+                    .containsExactly(ORPHAN);
+            assertThat(files.isPurged(List.of(LARGE))).isFalse();
+
+            List<String> names = List.of(LARGE, RACED, ORPHAN);
+            for (String name : names) {
+                files.delete(name);
+                assertThat(files.find(name)).isEmpty();
+            }
+            await().atMost(TIMEOUT).until(() -> files.isPurged(names));
+            assertThat(onNodes.list("files-test/")).isEmpty();
+        }
+    }
+
+    private static void awaitOnlyWrite(NodeFiles onNodes, byte[] content) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(onNodes.findAll(RACED)).containsExactly(content));
+    }
+
+    /** Returns metadata that runs an action before each command. */
+    private static Metadata beforeCommit(Metadata metadata, Callable<?> action) {
+        return (Metadata)
+                Proxy.newProxyInstance(
+                        Metadata.class.getClassLoader(),
+                        new Class<?>[] {Metadata.class},
+                        (_, method, arguments) -> {
+                            if (method.getName().equals("execute")) {
+                                var _ = action.call();
+                            }
+                            return method.invoke(metadata, arguments);
+                        });
+    }
+}

@@ -1,0 +1,156 @@
+package io.cyxcloud.server.clusterfiles;
+
+import static io.cyxcloud.events.value.StorageClass.STANDARD;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.SystemBucket;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.shardstore.engine.ShardEngine;
+import io.cyxcloud.shardstore.engine.api.EngineConfig;
+import io.cyxcloud.shardstore.hash.Blake3;
+import io.cyxcloud.testkit.Seeds;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class NodeFilesTest {
+    private static final String NAME = "logs/a/steps/1.json";
+
+    private final Random random = new Random(Seeds.next());
+    private final MemoryNodes nodes = new MemoryNodes();
+    private final Path directory;
+    private final KeyRing keys;
+    private final byte[] content = bytes(3_000);
+
+    NodeFilesTest(@TempDir Path directory) throws IOException {
+        this.directory = directory;
+        this.keys = FileKeyProvider.open(directory.resolve("master.key"));
+    }
+
+    @Test
+    void readsFilesOfEveryClassAndSize() throws IOException {
+        for (StorageClass storageClass : FileStreamIds.CLASSES) {
+            for (int size : List.of(0, 1, 65_535, 1_500_000)) {
+                byte[] bytes = bytes(size);
+                String name = storageClass.name() + size;
+                assertThat(SystemBucket.owns(nodes.write(keys, name, storageClass, bytes)))
+                        .isTrue();
+                assertThat(files().find(name)).hasValue(bytes);
+            }
+        }
+        assertThat(files().list("")).hasSize(12).isSorted();
+        assertThat(files().find("other")).isEmpty();
+    }
+
+    @Test
+    void listsADirectoryWithoutReadingOthers() throws IOException {
+        StreamId archived = nodes.write(keys, "archive/t/0/0-9", STANDARD, content);
+        StreamId otherLog = nodes.write(keys, "logs/b/steps/1.json", STANDARD, content);
+        var _ = nodes.write(keys, NAME, STANDARD, content);
+        var _ = nodes.write(keys, "logs/a/data/1.avro", STANDARD, content);
+        assertThat(files().list("logs/a/st")).containsExactly(NAME);
+        assertThat(nodes.read).doesNotContain(archived, otherLog);
+        assertThat(files().list("logs/")).hasSize(3);
+        assertThat(files().list("logs/b")).containsExactly("logs/b/steps/1.json");
+        assertThat(nodes.read).doesNotContain(archived);
+        assertThat(files().list("ar")).containsExactly("archive/t/0/0-9");
+    }
+
+    @Test
+    void toleratesLostCorruptAndDuplicateShards() throws IOException {
+        StreamId stream = nodes.write(keys, NAME, STANDARD, content);
+        nodes.shards(13).putAll(nodes.shards(9));
+        nodes.lose(stream, 2);
+        nodes.corrupt.addAll(nodes.nodes.subList(7, 10));
+        assertThat(files().list("logs/")).containsExactly(NAME);
+        assertThat(files().find(NAME)).hasValue(content);
+
+        nodes.corrupt.add(nodes.nodes.get(13));
+        assertThatThrownBy(() -> files().find(NAME))
+                .isInstanceOf(OperatorException.class)
+                .hasMessageContaining("damaged");
+        assertThat(files().list("logs/")).isEmpty();
+        assertThat(files().unreadableCount("logs/")).isOne();
+    }
+
+    @Test
+    void ignoresUnfinishedWritesAndReturnsAllCompleteOnes() throws IOException {
+        nodes.lose(nodes.write(keys, NAME, STANDARD, bytes(10)), 8);
+        assertThat(files().find(NAME)).isEmpty();
+        assertThat(files().list("")).isEmpty();
+        assertThat(files().holdsFiles()).isTrue();
+
+        var _ = nodes.write(keys, NAME, STANDARD, content);
+        assertThat(files().find(NAME)).hasValue(content);
+        byte[] rival = bytes(20);
+        var _ = nodes.write(keys, NAME, StorageClass.COMPACT, rival);
+        assertThat(files().findAll(NAME)).containsExactlyInAnyOrder(content, rival);
+        assertThat(files().list("")).containsExactly(NAME);
+    }
+
+    @Test
+    void reportsAnOutageInsteadOfAMissingFile() throws IOException {
+        var _ = nodes.write(keys, NAME, STANDARD, content);
+        for (NodeInfo node : nodes.nodes.reversed()) {
+            nodes.down.add(node);
+            if (nodes.down.size() <= 4) {
+                assertThat(files().find(NAME)).hasValue(content);
+                assertThat(files().list("logs/")).containsExactly(NAME);
+                assertThat(files().find("logs/a/other")).isEmpty();
+            } else {
+                assertThatThrownBy(() -> files().find(NAME)).isInstanceOf(IOException.class);
+                assertThatThrownBy(() -> files().list("logs/"))
+                        .isInstanceOf(IOException.class)
+                        .hasMessageContaining("do not respond");
+            }
+        }
+    }
+
+    @Test
+    void reportsAWrongKeyFileInsteadOfDamage() throws IOException {
+        var _ = nodes.write(keys, NAME, STANDARD, content);
+        KeyRing wrong = FileKeyProvider.open(directory.resolve("other.key"));
+        assertThatThrownBy(() -> new NodeFiles(nodes, wrong, () -> {}).list(""))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("key file");
+    }
+
+    @Test
+    void readsTheDisksOfStoppedNodes() throws IOException {
+        var _ = nodes.write(keys, NAME, StorageClass.COMPACT, content);
+        EngineConfig config = EngineConfig.ofCapacity(1L << 30);
+        for (int node = 2; node < 6; node++) {
+            try (ShardEngine engine = ShardEngine.open(directory.resolve("n" + node), config)) {
+                nodes.shards(node)
+                        .forEach((shard, bytes) ->
+                                engine.put(shard, Unpooled.wrappedBuffer(bytes), Blake3.hash(bytes))
+                                        .join());
+            }
+        }
+        try (OfflineDisks disks = OfflineDisks.open(List.of(directory), _ -> {})) {
+            NodeFiles files = NodeFiles.ofDisks(disks, keys);
+            assertThat(files.list("logs/")).containsExactly(NAME);
+            assertThat(files.find(NAME)).hasValue(content);
+        }
+    }
+
+    private NodeFiles files() {
+        return new NodeFiles(nodes, keys, () -> {});
+    }
+
+    private byte[] bytes(int count) {
+        byte[] bytes = new byte[count];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+}
