@@ -341,7 +341,9 @@ public final class DevCluster implements AutoCloseable {
      * compilation.
      */
     private void startAll(List<String> names) throws Exception {
-        try (ExecutorService starters = Executors.newFixedThreadPool(STARTING_MAX)) {
+        // Metadata may wait for a checkpoint from the nodes, so it must not occupy every thread.
+        int threads = Math.max(STARTING_MAX, names(RoleKind.PLACEMENT).size() + 1);
+        try (ExecutorService starters = Executors.newFixedThreadPool(threads)) {
             CompletionService<String> starting = new ExecutorCompletionService<>(starters);
             for (String name : names) {
                 var _ =

@@ -133,12 +133,15 @@ class ArchitectureTest {
                                 "perf.disk")));
     }
 
-    /** {@code FoldClients} only intercepts the polls of Kafka Streams. */
+    /**
+     * {@code FoldClients} and {@code RestoreConsumer} only intercept the polls of Kafka Streams.
+     */
     @Test
     void onlySharedClassesPollKafka() {
         noClasses()
                 .that()
-                .haveNameNotMatching(".*\\.(ConsumerLoop|LogReader|FoldClients)(\\$.*)?")
+                .haveNameNotMatching(
+                        ".*\\.(ConsumerLoop|LogReader|FoldClients|RestoreConsumer)(\\$.*)?")
                 .should()
                 .accessTargetWhere(
                         JavaAccess.Predicates.target(nameMatching("poll"))

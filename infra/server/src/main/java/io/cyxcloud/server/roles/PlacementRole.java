@@ -128,6 +128,7 @@ final class PlacementRole {
                         name(endpoint),
                         config.placement().dataDir(),
                         cacheBytes(config, context.hasManyRoles() ? 0 : memoryBytes()),
+                        config.log().retention(),
                         endpoint,
                         TlsSection.files(config.tls()),
                         group(config),
@@ -140,13 +141,15 @@ final class PlacementRole {
             // starting.
             parts.add(new QuarantineScanner(context.kafka(), context.foregroundLog()));
             parts.add(new RetentionBackstop(context.kafka()));
+            NodeCheckpoints checkpoints = parts.add(new NodeCheckpoints(config, context));
             service =
                     parts.add(
                             PlacementService.start(
                                     placementConfig,
                                     context.kafka(),
                                     context.foregroundLog(),
-                                    context.traces().ofMetadata(meters)));
+                                    context.traces().ofMetadata(meters),
+                                    checkpoints));
             ClusterFiles files = parts.add(ClusterFiles.open(config, context, service.metadata()));
             service.serveArchive(new FileArchive(files), ArchiveReaders::mayRead);
             context.startup().await(service::startupProgress);

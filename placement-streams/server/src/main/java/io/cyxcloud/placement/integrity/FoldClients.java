@@ -3,6 +3,9 @@ package io.cyxcloud.placement.integrity;
 import io.cyxcloud.events.log.StreamsClients;
 import io.cyxcloud.placement.runtime.LogEvidence;
 import io.cyxcloud.placement.runtime.SourceSeek;
+import io.cyxcloud.placement.store.live.ChangelogWrites;
+import io.cyxcloud.placement.store.live.LiveStores;
+import io.cyxcloud.placement.store.live.RestoreConsumer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,17 +26,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The Kafka clients of the metadata folds. A task can move its consumer, and producers detect
- * reused offsets in the changelogs and derived topics. Thread-safe.
+ * reused offsets in the changelogs and derived topics. Stores learn their changelog positions from
+ * the producers and the restore consumers. Thread-safe.
  */
 public final class FoldClients extends StreamsClients implements SourceSeek {
     private static final ThreadLocal<@Nullable Consumer<?, ?>> POLLED = new ThreadLocal<>();
 
     private final Set<String> derived;
     private final LogEvidence evidence;
+    private final LiveStores stores;
 
-    public FoldClients(String applicationId, LogEvidence evidence) {
+    public FoldClients(String applicationId, LogEvidence evidence, LiveStores stores) {
         this.derived = Set.copyOf(DerivedTopics.names(applicationId));
         this.evidence = evidence;
+        this.stores = stores;
     }
 
     @Override
@@ -67,28 +73,51 @@ public final class FoldClients extends StreamsClients implements SourceSeek {
             @Override
             public ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
                 POLLED.set(this); // a thread polls before it is assigned its first task
+                LiveStores.onPoll();
                 return super.poll(timeout);
             }
         };
     }
 
     @Override
+    public Consumer<byte[], byte[]> getRestoreConsumer(Map<String, Object> config) {
+        return new RestoreConsumer(config, stores);
+    }
+
+    @Override
     public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
+        ChangelogWrites writes = new ChangelogWrites(stores);
         return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer()) {
+            @Override
+            public void beginTransaction() {
+                super.beginTransaction();
+                writes.onBegin();
+            }
+
             @Override
             public Future<RecordMetadata> send(
                     ProducerRecord<byte[], byte[]> record, Callback callback) {
-                return super.send(record, checked(record, callback));
+                if (record.partition() == null) {
+                    return super.send(record, callback);
+                }
+                TopicPartition partition = new TopicPartition(record.topic(), record.partition());
+                return super.send(
+                        record, writes.onSend(partition, record, checked(partition, callback)));
+            }
+
+            @Override
+            public void commitTransaction() {
+                super.commitTransaction();
+                writes.onCommitted();
             }
         };
     }
 
     /** A record must land above every offset that was acknowledged before it was sent. */
-    private Callback checked(ProducerRecord<byte[], byte[]> record, Callback callback) {
-        if (record.partition() == null || !derived.contains(record.topic())) {
+    private Callback checked(TopicPartition partition, Callback callback) {
+        if (!derived.contains(partition.topic())) {
             return callback;
         }
-        TopicPartition partition = new TopicPartition(record.topic(), record.partition());
         long floor = evidence.acknowledged(partition);
         return (written, failure) -> {
             if (failure == null && written.hasOffset()) {

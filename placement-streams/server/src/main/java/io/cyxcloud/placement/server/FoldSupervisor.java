@@ -10,6 +10,7 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.integrity.LogMonitor;
 import io.cyxcloud.placement.runtime.LogEvidence;
+import io.cyxcloud.placement.store.live.LiveStores;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,8 +23,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.apache.kafka.streams.CloseOptions.GroupMembershipOperation;
 import org.apache.kafka.streams.CloseOptions;
+import org.apache.kafka.streams.CloseOptions.GroupMembershipOperation;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsMetadata;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,7 @@ final class FoldSupervisor implements AutoCloseable {
     private final EventLog log;
     private final LogEvidence evidence;
     private final Path stateDir;
+    private final LiveStores stores;
     private final Supplier<KafkaStreams> newStreams;
     private final Semaphore wake = new Semaphore(0);
     private final IntegrityView integrity;
@@ -74,11 +76,13 @@ final class FoldSupervisor implements AutoCloseable {
             EventLog log,
             LogEvidence evidence,
             Path stateDir,
+            LiveStores stores,
             Supplier<KafkaStreams> newStreams) {
         this.kafka = kafka;
         this.log = log;
         this.evidence = evidence;
         this.stateDir = stateDir;
+        this.stores = stores;
         this.newStreams = newStreams;
         this.integrity = new IntegrityView(kafka, _ -> wake.release());
         this.thread = Thread.ofPlatform().daemon().name("fold-supervisor").unstarted(this::run);
@@ -199,9 +203,11 @@ final class FoldSupervisor implements AutoCloseable {
             if (!stored.equals(String.valueOf(generation))) {
                 LOG.info("Rebuilding the stores from the log for generation {}", generation);
                 created.cleanUp();
+                stores.deleteAll();
                 DurableFiles.createParents(file);
                 DurableFiles.replace(file, generation + "\n");
             }
+            stores.start();
             created.start();
             return created;
         } catch (IOException e) {
@@ -224,6 +230,7 @@ final class FoldSupervisor implements AutoCloseable {
             LOG.warn("The stream threads did not stop within {}", STOP_MAX);
         }
         streams = null;
+        stores.stop();
     }
 
     private void closeMonitor() {

@@ -4,6 +4,7 @@ import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.store.BoundedRocksDb;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /**
  * The configuration of a placement instance.
@@ -11,6 +12,7 @@ import java.nio.file.Path;
  * @param name unique among instances and stable across restarts
  * @param stateDir the directory of the state stores, which are rebuilt from the log if it is empty
  * @param cacheBytes the off-heap memory of the stores; at least {@link #CACHE_BYTES_MIN}
+ * @param retention how long a deleted row may stay in the stores' files
  * @param endpoint the address on which the query server listens and gateways reach it
  * @param tls a certificate with the placement role
  * @param group how partitions are shared with other instances
@@ -20,6 +22,7 @@ public record PlacementConfig(
         String name,
         Path stateDir,
         long cacheBytes,
+        Duration retention,
         QueryEndpoint endpoint,
         TlsFiles tls,
         GroupConfig group,

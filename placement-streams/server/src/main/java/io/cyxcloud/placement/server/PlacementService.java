@@ -19,6 +19,7 @@ import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.client.RoutedMetadata;
 import io.cyxcloud.placement.clock.ClockMonitor;
 import io.cyxcloud.placement.endoffsets.KafkaEndOffsets;
+import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.integrity.FoldClients;
 import io.cyxcloud.placement.lifecycle.LifecycleSweep;
 import io.cyxcloud.placement.query.ArchiveEndpoint;
@@ -26,14 +27,21 @@ import io.cyxcloud.placement.query.ObservedRoute;
 import io.cyxcloud.placement.query.QueryListener;
 import io.cyxcloud.placement.query.QueryServer;
 import io.cyxcloud.placement.query.QueryService;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.runtime.KafkaEmittedOffsets;
+import io.cyxcloud.placement.store.CheckpointSource;
+import io.cyxcloud.placement.store.live.KafkaChangelogs;
+import io.cyxcloud.placement.store.live.LiveStores;
+import io.cyxcloud.placement.store.live.StoreSettings;
 import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -58,6 +66,7 @@ public final class PlacementService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementService.class);
 
     private final EventLog log;
+    private final LiveStores stores;
     private final FoldSupervisor folds;
     private final RestartBackoff backoff = new RestartBackoff("a placement stream thread");
     private final RestoreProgress restores = new RestoreProgress();
@@ -71,16 +80,33 @@ public final class PlacementService implements AutoCloseable {
     private final PartitionMonitor monitor;
 
     private PlacementService(
-            PlacementConfig config, KafkaAccess kafka, EventLog log, QueryListener listener) {
+            PlacementConfig config,
+            KafkaAccess kafka,
+            EventLog log,
+            QueryListener listener,
+            CheckpointSource checkpoints) {
         this.log = log;
         FoldLimits limits = limits(config.rules(), kafka, log);
-        folds =
-                new FoldSupervisor(
-                        kafka,
-                        log,
-                        served.evidence(),
-                        config.stateDir(),
-                        () -> newStreams(config, kafka, limits));
+        stores =
+                new LiveStores(
+                        storeSettings(config),
+                        new KafkaChangelogs(kafka),
+                        checkpoints,
+                        served.evidence()::report,
+                        this::isSettled);
+        try {
+            folds =
+                    new FoldSupervisor(
+                            kafka,
+                            log,
+                            served.evidence(),
+                            config.stateDir(),
+                            stores,
+                            () -> newStreams(config, kafka, limits));
+        } catch (RuntimeException e) {
+            stores.close();
+            throw e;
+        }
         endOffsets = new KafkaEndOffsets(kafka);
         owners =
                 new StreamsOwners(
@@ -100,6 +126,7 @@ public final class PlacementService implements AutoCloseable {
         } catch (RuntimeException e) {
             queries.close();
             folds.close();
+            stores.close();
             throw e;
         }
         try {
@@ -108,6 +135,7 @@ public final class PlacementService implements AutoCloseable {
             server.close();
             queries.close();
             folds.close();
+            stores.close();
             throw e;
         }
         metadata = new RoutedMetadata(queries, CommandLog.of(log), CALL_TIMEOUT);
@@ -130,10 +158,15 @@ public final class PlacementService implements AutoCloseable {
      * @param log used for the commands of {@link #metadata} and for idle ticks; it is not closed
      *     with the service
      * @param listener notified of every query
+     * @param checkpoints used by a store that has no usable local state, from any thread
      */
     public static PlacementService start(
-            PlacementConfig config, KafkaAccess kafka, EventLog log, QueryListener listener) {
-        return new PlacementService(config, kafka, log, listener);
+            PlacementConfig config,
+            KafkaAccess kafka,
+            EventLog log,
+            QueryListener listener,
+            CheckpointSource checkpoints) {
+        return new PlacementService(config, kafka, log, listener, checkpoints);
     }
 
     /**
@@ -172,7 +205,8 @@ public final class PlacementService implements AutoCloseable {
                 ? Optional.empty()
                 : Optional.of(
                         "%d of %d metadata partitions are ready, %s"
-                                .formatted(owned, partitions, restores.describe()));
+                                        .formatted(owned, partitions, restores.describe())
+                                + stores.delay().map("; "::concat).orElse(""));
     }
 
     /**
@@ -189,7 +223,7 @@ public final class PlacementService implements AutoCloseable {
     public Optional<String> problem() {
         Optional<String> problem = folds.problem();
         if (problem.isPresent()) {
-            return problem;
+            return problem.map(text -> text + stores.delay().map("; "::concat).orElse(""));
         }
         Duration silence = endOffsets.timeSinceLastResponse();
         return silence.compareTo(StreamsOwners.SILENCE_MAX) < 0
@@ -233,6 +267,17 @@ public final class PlacementService implements AutoCloseable {
         return TopicPrefix.add(APPLICATION_ID);
     }
 
+    /**
+     * Blocks until no file of this instance holds a row whose deletion or replacement was committed
+     * to a changelog before the call. Standbys first catch up, and the stores of tasks that have
+     * moved away are deleted.
+     *
+     * @throws IOException if the brokers, the folds or a disk prevent it; call it again later
+     */
+    public void purgeStores() throws IOException, InterruptedException {
+        stores.purge();
+    }
+
     @Override
     public void close() {
         monitor.close();
@@ -240,15 +285,16 @@ public final class PlacementService implements AutoCloseable {
         server.close();
         backoff.close();
         folds.close();
+        stores.close();
         metadata.close();
         queries.close();
     }
 
     private KafkaStreams newStreams(PlacementConfig config, KafkaAccess kafka, FoldLimits limits) {
-        FoldClients clients = new FoldClients(applicationId(), served.evidence());
+        FoldClients clients = new FoldClients(applicationId(), served.evidence(), stores);
         KafkaStreams streams =
                 new KafkaStreams(
-                        PlacementTopology.build(served, limits, clients),
+                        PlacementTopology.build(served, limits, clients, stores::supplier),
                         StreamsProperties.of(config, kafka),
                         clients);
         streams.setGlobalStateRestoreListener(restores);
@@ -257,6 +303,20 @@ public final class PlacementService implements AutoCloseable {
             return StreamThreadExceptionResponse.REPLACE_THREAD;
         });
         return streams;
+    }
+
+    private boolean isSettled() {
+        return folds.problem().isEmpty();
+    }
+
+    private static StoreSettings storeSettings(PlacementConfig config) {
+        return new StoreSettings(
+                config.stateDir(),
+                applicationId(),
+                store -> DerivedTopics.changelog(applicationId(), store),
+                Set.of(AggregateKind.MEMBERSHIP.store()),
+                config.cacheBytes(),
+                config.retention());
     }
 
     private static FoldLimits limits(PlacementRules rules, KafkaAccess kafka, EventLog log) {

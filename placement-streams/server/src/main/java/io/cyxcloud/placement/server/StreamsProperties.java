@@ -3,7 +3,6 @@ package io.cyxcloud.placement.server;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.StreamsClients;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.placement.store.BoundedRocksDb;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,7 +20,7 @@ import org.apache.kafka.streams.StreamsConfig;
  *
  * <p>An instance without standbys uses static membership, so it regains its partitions immediately
  * after a crash. An instance with standbys does not, because it would own partitions even if its
- * stores had been wiped.
+ * stores were far behind.
  */
 final class StreamsProperties {
     /**
@@ -69,6 +68,15 @@ final class StreamsProperties {
      * warmed up.
      */
     private static final int WARMUP_PROBE_MS = 60_000;
+
+    /** Each batch is sorted and written at once. The size of a fetch limits its bytes. */
+    private static final int RESTORE_BATCH_RECORDS_MAX = 20_000;
+
+    /**
+     * A fetch that waits at the end of one changelog delays the restoration of the next. Standbys
+     * keep the default, because they fetch for ever.
+     */
+    private static final int STANDALONE_RESTORE_WAIT_MS = 20;
 
     private static final String RACK_TAG = "rack";
 
@@ -118,6 +126,9 @@ final class StreamsProperties {
     private static void configureStandalone(String name, Map<String, Object> p) {
         p.putAll(StreamsClients.stallTimeouts(STANDALONE_TRANSACTION_TIMEOUT_MS));
         p.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG), name);
+        p.put(
+                StreamsConfig.restoreConsumerPrefix(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG),
+                STANDALONE_RESTORE_WAIT_MS);
     }
 
     private static void configureStandbys(GroupConfig group, Map<String, Object> p) {
@@ -136,8 +147,9 @@ final class StreamsProperties {
 
     private static void configureStores(PlacementConfig config, Map<String, Object> p) {
         p.put(StreamsConfig.STATE_DIR_CONFIG, config.stateDir().toString());
-        p.put(StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, BoundedRocksDb.class);
-        p.put(BoundedRocksDb.BUDGET_CONFIG, config.cacheBytes());
+        p.put(
+                StreamsConfig.restoreConsumerPrefix(ConsumerConfig.MAX_POLL_RECORDS_CONFIG),
+                RESTORE_BATCH_RECORDS_MAX);
         p.put(StreamsConfig.REPLICATION_FACTOR_CONFIG, config.group().replicas());
         // A broker must accept timestamps from another broker whose clock is ahead.
         p.put(

@@ -2,11 +2,13 @@ package io.cyxcloud.placement.store;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.kafka.streams.state.RocksDBConfigSetter;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
+import org.rocksdb.CompactionStyle;
+import org.rocksdb.CompressionType;
 import org.rocksdb.Env;
+import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.Priority;
@@ -15,21 +17,14 @@ import org.rocksdb.WriteBufferManager;
 
 /**
  * Configures all RocksDB stores of the process to share one memory budget. Blocks, indexes, filters
- * and write buffers together stay near {@link #BUDGET_CONFIG}, regardless of the number of
- * partitions.
+ * and write buffers together stay near the budget, regardless of the number of partitions.
  */
-public final class BoundedRocksDb implements RocksDBConfigSetter {
+public final class BoundedRocksDb {
     static {
         RocksDB.loadLibrary();
         // A compaction occupies a core for about 100 ms, and no request waits for it.
         Env.getDefault().lowerThreadPoolCPUPriority(Priority.LOW);
     }
-
-    /**
-     * The Kafka Streams property for the budget in bytes, as a Long. Defaults to {@link
-     * #BUDGET_BYTES_MIN}.
-     */
-    public static final String BUDGET_CONFIG = "cyxcloud.stores.budget.bytes";
 
     public static final long BUDGET_BYTES_MIN = 48L << 20;
 
@@ -55,9 +50,12 @@ public final class BoundedRocksDb implements RocksDBConfigSetter {
      */
     private static final int CACHE_SHARD_BITS = 2;
 
-    /**
-     * Budgets by size in bytes. They are static because Kafka Streams creates one setter per store.
-     */
+    /** Each snapshot copies the manifest, which otherwise grows with every flush. */
+    private static final long MANIFEST_BYTES_MAX = 256L << 10;
+
+    private static final BloomFilter FILTER = new BloomFilter(FILTER_BITS_PER_KEY);
+
+    /** Budgets by size in bytes. They are shared for the life of the process. */
     private static final Map<Long, Budget> BUDGETS = new ConcurrentHashMap<>();
 
     /** A block cache that is also charged for write buffers. */
@@ -68,32 +66,35 @@ public final class BoundedRocksDb implements RocksDBConfigSetter {
         }
     }
 
-    @Override
-    public void setConfig(String storeName, Options options, Map<String, Object> configs) {
-        long bytes = (Long) configs.getOrDefault(BUDGET_CONFIG, BUDGET_BYTES_MIN);
-        Budget budget = BUDGETS.computeIfAbsent(bytes, Budget::of);
-        BlockBasedTableConfig table = (BlockBasedTableConfig) options.tableFormatConfig();
+    private BoundedRocksDb() {}
+
+    /** Returns the options of one store. The caller must close them. */
+    static Options options(long budgetBytes) {
+        Budget budget = BUDGETS.computeIfAbsent(budgetBytes, Budget::of);
+        Options options = new Options();
+        // Universal compaction without compression costs the least CPU time per write.
+        options.setCompactionStyle(CompactionStyle.UNIVERSAL);
+        options.setCompressionType(CompressionType.NO_COMPRESSION);
+        options.setIncreaseParallelism(Math.max(2, Runtime.getRuntime().availableProcessors()));
+        options.setInfoLogLevel(InfoLogLevel.ERROR_LEVEL);
+        options.setStatsDumpPeriodSec(0);
+        options.setMaxManifestFileSize(MANIFEST_BYTES_MAX);
+        BlockBasedTableConfig table = new BlockBasedTableConfig();
         table.setBlockCache(budget.cache);
         table.setCacheIndexAndFilterBlocks(true);
         table.setCacheIndexAndFilterBlocksWithHighPriority(true);
         table.setPinTopLevelIndexAndFilter(true);
         table.setPinL0FilterAndIndexBlocksInCache(true);
-        table.setFilterPolicy(new BloomFilter(FILTER_BITS_PER_KEY));
+        table.setFilterPolicy(FILTER);
         options.setTableFormatConfig(table);
         options.setWriteBufferManager(budget.buffers);
         options.setWriteBufferSize(STORE_BUFFER_BYTES);
         options.setMaxWriteBufferNumber(2);
         options.setMemtablePrefixBloomSizeRatio(BUFFER_FILTER_SHARE);
         options.setMemtableWholeKeyFiltering(true);
-        // Kafka Streams omits the filter for the largest file, where every lookup of a new key
-        // misses.
-        options.setOptimizeFiltersForHits(false);
         options.setArenaBlockSize(ARENA_BYTES);
         // Preallocating 4 MiB per manifest would use up the reserve on a full disk.
         options.setAllowFAllocate(false);
+        return options;
     }
-
-    /** Does nothing, because the cache and buffers are shared for the life of the process. */
-    @Override
-    public void close(String storeName, Options options) {}
 }

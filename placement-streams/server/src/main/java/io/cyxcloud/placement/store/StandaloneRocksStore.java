@@ -2,12 +2,9 @@ package io.cyxcloud.placement.store;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.NoSuchElementException;
 import java.util.TreeSet;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
@@ -18,18 +15,13 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteOptions;
 
 /**
- * A RocksDB store in its own directory, used without Kafka Streams. Writes are durable only after
- * it is closed, so a process that dies earlier must start again. Not thread-safe.
+ * A {@link RocksStore} in its own directory, used without Kafka Streams. Writes are durable only
+ * after it is closed, so a process that dies earlier must start again. Not thread-safe.
  *
  * <p>Recently read or written rows are cached in a map and written to RocksDB in batches. A fold
  * accesses a few rows often, and a RocksDB call costs more than the rest of its work.
@@ -50,9 +42,7 @@ public final class StandaloneRocksStore implements BytesStore {
     private final String name;
     private final LRUCache cache = new LRUCache(CACHE_BYTES);
     private final BloomFilter filter = new BloomFilter(BoundedRocksDb.FILTER_BITS_PER_KEY);
-    private final Options options;
-    private final WriteOptions noWal = new WriteOptions().setDisableWAL(true);
-    private final RocksDB db;
+    private final RocksStore db;
     private final BlockedBloomFilter writtenKeys = new BlockedBloomFilter();
     private final Map<Bytes, CachedRow> cachedRows = new HashMap<>();
     private final Map<Byte, NavigableSet<Bytes>> unwrittenByTable = new HashMap<>();
@@ -75,9 +65,8 @@ public final class StandaloneRocksStore implements BytesStore {
             throw new IllegalStateException(directory + " already exists");
         }
         this.name = String.valueOf(directory.getFileName());
-        this.options =
+        Options options =
                 new Options()
-                        .setCreateIfMissing(true)
                         .setLevel0FileNumCompactionTrigger(FILES_BEFORE_COMPACTION)
                         .setWriteBufferSize(WRITE_BUFFER_BYTES)
                         .setMemtableWholeKeyFiltering(true)
@@ -89,11 +78,7 @@ public final class StandaloneRocksStore implements BytesStore {
                                 new BlockBasedTableConfig()
                                         .setBlockCache(cache)
                                         .setFilterPolicy(filter));
-        try {
-            db = RocksDB.open(options, directory.toString());
-        } catch (RocksDBException e) {
-            throw new IllegalStateException(directory + ": " + e.getMessage(), e);
-        }
+        db = new RocksStore(directory, options);
     }
 
     /** Returns the number of puts and deletes so far. */
@@ -110,14 +95,10 @@ public final class StandaloneRocksStore implements BytesStore {
         if (!writtenKeys.mightContain(key.get())) {
             return null;
         }
-        try {
-            byte[] row = db.get(key.get());
-            cachedRows.put(key, new CachedRow(row, false));
-            accountCached(row);
-            return row;
-        } catch (RocksDBException e) {
-            throw failed(e);
-        }
+        byte[] row = db.get(key.get());
+        cachedRows.put(key, new CachedRow(row, false));
+        accountCached(row);
+        return row;
     }
 
     @Override
@@ -143,13 +124,13 @@ public final class StandaloneRocksStore implements BytesStore {
     @Override
     public KeyValueIterator<Bytes, byte[]> range(Bytes from, Bytes to) {
         flushRange(from, to);
-        return new Range(db.newIterator(), from, to, false);
+        return db.range(from, to, false);
     }
 
     @Override
     public KeyValueIterator<Bytes, byte[]> reverseRange(Bytes from, Bytes to) {
         flushRange(from, to);
-        return new Range(db.newIterator(), from, to, true);
+        return db.range(from, to, true);
     }
 
     /** Ensures that RocksDB has all dirty rows in the key range. */
@@ -164,11 +145,6 @@ public final class StandaloneRocksStore implements BytesStore {
         if (singleTable) {
             unwrittenByTable.computeIfAbsent(table, _ -> new TreeSet<>());
         }
-    }
-
-    @Override
-    public KeyValueIterator<Bytes, byte[]> all() {
-        return range(Bytes.wrap(new byte[0]), Bytes.wrap(new byte[] {(byte) 0xFF}));
     }
 
     @Override
@@ -188,11 +164,7 @@ public final class StandaloneRocksStore implements BytesStore {
     @Override
     public void flush() {
         flushDirty();
-        try (FlushOptions wait = new FlushOptions().setWaitForFlush(true)) {
-            db.flush(wait);
-        } catch (RocksDBException e) {
-            throw failed(e);
-        }
+        db.flush();
     }
 
     @Override
@@ -215,8 +187,6 @@ public final class StandaloneRocksStore implements BytesStore {
             flush();
         } finally {
             db.close();
-            noWal.close();
-            options.close();
             filter.close();
             cache.close();
         }
@@ -231,37 +201,15 @@ public final class StandaloneRocksStore implements BytesStore {
         }
     }
 
-    /**
-     * Writes the dirty rows in key order, which lets RocksDB start each insert from the previous
-     * position.
-     */
     private void flushDirty() {
-        List<Map.Entry<Bytes, CachedRow>> dirty =
+        db.putAll(
                 cachedRows.entrySet().stream()
                         .filter(entry -> entry.getValue().dirty())
-                        .sorted((a, b) ->
-                                Arrays.compareUnsigned(a.getKey().get(), b.getKey().get()))
-                        .toList();
-        try (WriteBatch batch = new WriteBatch()) {
-            for (Map.Entry<Bytes, CachedRow> entry : dirty) {
-                byte[] row = entry.getValue().row();
-                if (row == null) {
-                    batch.delete(entry.getKey().get());
-                } else {
-                    batch.put(entry.getKey().get(), row);
-                }
-            }
-            db.write(noWal, batch);
-        } catch (RocksDBException e) {
-            throw failed(e);
-        }
+                        .map(entry -> KeyValue.pair(entry.getKey().get(), entry.getValue().row()))
+                        .toList());
         cachedRows.clear();
         unwrittenByTable.values().forEach(NavigableSet::clear);
         recentBytes = 0;
-    }
-
-    private static IllegalStateException failed(RocksDBException e) {
-        return new IllegalStateException(e.getMessage(), e);
     }
 
     /**
@@ -270,57 +218,4 @@ public final class StandaloneRocksStore implements BytesStore {
      */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     private record CachedRow(byte @Nullable [] row, boolean dirty) {}
-
-    /** Iterates over an inclusive key range in either direction. */
-    private static final class Range implements KeyValueIterator<Bytes, byte[]> {
-        private final RocksIterator rows;
-        private final Bytes from;
-        private final Bytes to;
-        private final boolean backwards;
-
-        Range(RocksIterator rows, Bytes from, Bytes to, boolean backwards) {
-            this.rows = rows;
-            this.from = from;
-            this.to = to;
-            this.backwards = backwards;
-            if (backwards) {
-                rows.seekForPrev(to.get());
-            } else {
-                rows.seek(from.get());
-            }
-        }
-
-        @Override
-        public boolean hasNext() {
-            if (!rows.isValid()) {
-                return false;
-            }
-            Bytes key = Bytes.wrap(rows.key());
-            return backwards ? key.compareTo(from) >= 0 : key.compareTo(to) <= 0;
-        }
-
-        @Override
-        public KeyValue<Bytes, byte[]> next() {
-            if (!rows.isValid()) {
-                throw new NoSuchElementException();
-            }
-            KeyValue<Bytes, byte[]> row = KeyValue.pair(Bytes.wrap(rows.key()), rows.value());
-            if (backwards) {
-                rows.prev();
-            } else {
-                rows.next();
-            }
-            return row;
-        }
-
-        @Override
-        public Bytes peekNextKey() {
-            return Bytes.wrap(rows.key());
-        }
-
-        @Override
-        public void close() {
-            rows.close();
-        }
-    }
 }

@@ -17,12 +17,15 @@ import io.cyxcloud.placement.runtime.SinkKey;
 import io.cyxcloud.placement.runtime.SourceSeek;
 import io.cyxcloud.placement.store.CoalescingStore;
 import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.placement.store.live.TaskStore;
+import java.util.function.Function;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.AutoOffsetReset;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.processor.api.ProcessorSupplier;
+import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.StoreBuilder;
 import org.apache.kafka.streams.state.Stores;
@@ -48,11 +51,19 @@ public final class PlacementTopology {
 
     /** Builds the topology for a test driver, which has no consumer to move. */
     public static Topology build(ServedPartitions served, FoldLimits limits) {
-        return build(served, limits, SourceSeek.UNSUPPORTED);
+        return build(served, limits, SourceSeek.UNSUPPORTED, TaskStore::temporary);
     }
 
-    /** Builds the topology; each task continues at the record that its store applied last. */
-    public static Topology build(ServedPartitions served, FoldLimits limits, SourceSeek seek) {
+    /**
+     * Builds the topology; each task continues at the record that its store applied last.
+     *
+     * @param stores returns the supplier of a store, given its name
+     */
+    public static Topology build(
+            ServedPartitions served,
+            FoldLimits limits,
+            SourceSeek seek,
+            Function<String, KeyValueBytesStoreSupplier> stores) {
         Topology topology = new Topology();
         for (AggregateKind kind : AggregateKind.values()) {
             String processor = kind.store() + "-processor";
@@ -70,7 +81,7 @@ public final class PlacementTopology {
             ProcessorSupplier<byte[], byte[], SinkKey, byte[]> supplier =
                     () -> processor(kind, served, limits, seek);
             topology.addProcessor(processor, supplier, kind.inputs().toArray(String[]::new));
-            topology.addStateStore(store(kind), processor);
+            topology.addStateStore(store(kind, stores.apply(kind.store())), processor);
             for (Topic<?> output : kind.outputs()) {
                 topology.addSink(
                         kind.sink(output),
@@ -123,12 +134,9 @@ public final class PlacementTopology {
         };
     }
 
-    private static StoreBuilder<?> store(AggregateKind kind) {
+    private static StoreBuilder<?> store(AggregateKind kind, KeyValueBytesStoreSupplier rows) {
         StoreBuilder<KeyValueStore<Bytes, byte[]>> store =
-                Stores.keyValueStoreBuilder(
-                                Stores.persistentKeyValueStore(kind.store()),
-                                Serdes.Bytes(),
-                                Serdes.ByteArray())
+                Stores.keyValueStoreBuilder(rows, Serdes.Bytes(), Serdes.ByteArray())
                         .withCachingDisabled()
                         .withLoggingEnabled(kind.changelogSettings());
         boolean isOnDataPath = kind == AggregateKind.OBJECTS || kind == AggregateKind.CHUNKS;

@@ -21,7 +21,6 @@ import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.EmittedOffsets;
 import io.cyxcloud.placement.runtime.FoldLimits;
-import io.cyxcloud.placement.store.BoundedRocksDb;
 import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
 import java.nio.file.Path;
@@ -58,8 +57,6 @@ final class PipedTopology implements AutoCloseable {
         properties.put(StreamsConfig.APPLICATION_ID_CONFIG, "test");
         properties.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, "none:1");
         properties.put(StreamsConfig.STATE_DIR_CONFIG, stateDir.toString());
-        properties.put(
-                StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, BoundedRocksDb.class.getName());
         FoldLimits limits =
                 new FoldLimits(
                         MembershipLimits.DEFAULT,

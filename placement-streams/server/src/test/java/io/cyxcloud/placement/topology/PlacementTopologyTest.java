@@ -80,7 +80,6 @@ import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.query.EndOffsetSource;
 import io.cyxcloud.placement.query.QueryService;
 import io.cyxcloud.placement.runtime.FoldLimits;
-import io.cyxcloud.placement.store.BoundedRocksDb;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -123,8 +122,6 @@ class PlacementTopologyTest {
         properties.put(StreamsConfig.APPLICATION_ID_CONFIG, "test");
         properties.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, "none:1");
         properties.put(StreamsConfig.STATE_DIR_CONFIG, stateDir.toString());
-        properties.put(
-                StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, BoundedRocksDb.class.getName());
         driver =
                 new TopologyTestDriver(
                         PlacementTopology.build(

@@ -1,0 +1,349 @@
+package io.cyxcloud.placement.store;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.StampedLock;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.KeyValue;
+import org.apache.kafka.streams.errors.InvalidStateStoreException;
+import org.apache.kafka.streams.state.KeyValueIterator;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Checkpoint;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Status;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/**
+ * A RocksDB database without a write-ahead log. It holds the rows of live and of replayed stores.
+ * Rows are durable only after {@link #flush}, or in a {@link #snapshotTo snapshot}.
+ *
+ * <p>Thread-safe, except that each iterator belongs to one thread. Methods throw {@link Failure} if
+ * RocksDB fails, and {@link InvalidStateStoreException} once the store is closed.
+ */
+public final class RocksStore implements AutoCloseable {
+    static {
+        RocksDB.loadLibrary();
+    }
+
+    /** An error of RocksDB. */
+    public static final class Failure extends IllegalStateException {
+        private static final long serialVersionUID = 1L;
+
+        private final boolean isDamage;
+
+        Failure(Path directory, RocksDBException cause) {
+            super(directory + ": " + cause.getMessage(), cause);
+            Status status = cause.getStatus();
+            isDamage =
+                    status != null
+                            && switch (status.getCode()) {
+                                case Corruption -> true;
+                                case IOError -> status.getSubCode() != Status.SubCode.NoSpace;
+                                default -> false;
+                            };
+        }
+
+        /** Returns whether the files may be unreadable. A full disk is not damage. */
+        public boolean isDamage() {
+            return isDamage;
+        }
+    }
+
+    private interface Operation<T extends @Nullable Object> {
+        T run() throws RocksDBException;
+    }
+
+    private interface Action {
+        void run() throws RocksDBException;
+    }
+
+    private final Path directory;
+    private final Options options;
+    private final RocksDB db;
+    private final WriteOptions noWal;
+    private final Set<Range> iterators = ConcurrentHashMap.newKeySet();
+
+    /** Shared by every native call and exclusive for closing, after which a call would crash. */
+    private final StampedLock handles = new StampedLock();
+
+    private volatile boolean closed;
+    private volatile boolean damaged;
+
+    /** Opens or creates a store, and takes ownership of the options. */
+    RocksStore(Path directory, Options options) {
+        this.directory = directory;
+        this.options = options.setCreateIfMissing(true).setAvoidFlushDuringShutdown(true);
+        try {
+            db = RocksDB.open(options, directory.toString());
+        } catch (RocksDBException e) {
+            options.close();
+            throw new Failure(directory, e);
+        }
+        noWal = new WriteOptions().setDisableWAL(true);
+    }
+
+    /**
+     * Opens or creates a store within the memory budget of the process.
+     *
+     * @param directory its parent must exist
+     */
+    public static RocksStore open(Path directory, long budgetBytes) {
+        return new RocksStore(directory, BoundedRocksDb.options(budgetBytes));
+    }
+
+    public byte @Nullable [] get(byte[] key) {
+        return this.<byte @Nullable []>call(() -> db.get(key));
+    }
+
+    /** Writes a row, or deletes it if the value is null. */
+    public void put(byte[] key, byte @Nullable [] value) {
+        run(() -> {
+            if (value == null) {
+                db.delete(noWal, key);
+            } else {
+                db.put(noWal, key, value);
+            }
+        });
+    }
+
+    /** Writes rows atomically. A null value deletes its row, and a key's last entry counts. */
+    public void putAll(List<KeyValue<byte[], byte[]>> rows) {
+        // In key order, RocksDB starts each insert from the previous position. The sort is stable.
+        List<KeyValue<byte[], byte[]>> sorted = new ArrayList<>(rows);
+        sorted.sort((a, b) -> Arrays.compareUnsigned(a.key, b.key));
+        run(() -> {
+            try (WriteBatch batch = new WriteBatch()) {
+                for (int i = 0; i < sorted.size(); i++) {
+                    KeyValue<byte[], byte[]> row = sorted.get(i);
+                    if (i + 1 < sorted.size() && Arrays.equals(row.key, sorted.get(i + 1).key)) {
+                        continue;
+                    }
+                    if (row.value == null) {
+                        batch.delete(row.key);
+                    } else {
+                        batch.put(row.key, row.value);
+                    }
+                }
+                db.write(noWal, batch);
+            }
+        });
+    }
+
+    /** Iterates over the rows that an inclusive key range has at the time of the call. */
+    public KeyValueIterator<Bytes, byte[]> range(Bytes from, Bytes to, boolean backward) {
+        return call(() -> new Range(from.get(), to.get(), backward));
+    }
+
+    /**
+     * Fills an empty store with a checkpoint's rows, by writing its table files directly.
+     *
+     * @throws IOException if the image is damaged or unavailable
+     */
+    public void load(CheckpointSource.Image image) throws IOException {
+        try (TableLoader loader = new TableLoader(directory, options)) {
+            image.read(loader::add);
+            run(() -> loader.ingestInto(db));
+        }
+    }
+
+    /** Blocks until all rows are in table files. */
+    public void flush() {
+        run(() -> {
+            try (FlushOptions wait = new FlushOptions().setWaitForFlush(true)) {
+                db.flush(wait);
+            }
+        });
+    }
+
+    /**
+     * Creates a directory that holds the store as of one moment during the call. Its files are
+     * synced, and its table files are hard links. Writes can continue meanwhile.
+     */
+    public void snapshotTo(Path target) {
+        run(() -> {
+            try (Checkpoint checkpoint = Checkpoint.create(db)) {
+                checkpoint.createCheckpoint(target.toString());
+            }
+        });
+    }
+
+    /**
+     * Rewrites all table files without the rows that were deleted or overwritten before the call.
+     * The old files are deleted once no iterator reads them.
+     */
+    public void compact() {
+        flush();
+        run(() -> {
+            try (CompactRangeOptions all = new CompactRangeOptions()) {
+                all.setBottommostLevelCompaction(BottommostLevelCompaction.kForce);
+                db.compactRange(db.getDefaultColumnFamily(), null, null, all);
+            }
+        });
+    }
+
+    /** Returns the table files that hold the current rows. */
+    public Set<Path> tableFiles() {
+        return call(() ->
+                db.getLiveFilesMetaData().stream()
+                        .map(file -> directory.resolve(file.fileName().replace("/", "")))
+                        .collect(Collectors.toSet()));
+    }
+
+    /** Returns an estimate of the number of rows. */
+    public long rowCount() {
+        return property("rocksdb.estimate-num-keys");
+    }
+
+    /** Returns the total size of the {@link #tableFiles}. */
+    public long sizeBytes() {
+        return property("rocksdb.live-sst-files-size");
+    }
+
+    /** Returns whether a call has failed in a way that {@link Failure#isDamage is damage}. */
+    public boolean isDamaged() {
+        return damaged;
+    }
+
+    /** Aborts a compaction and waits for other calls. Rows that were not flushed are lost. */
+    @Override
+    public synchronized void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        db.cancelAllBackgroundWork(false);
+        long stamp = handles.writeLock();
+        try {
+            iterators.forEach(range -> range.rows.close());
+            db.close();
+            noWal.close();
+            options.close();
+        } finally {
+            handles.unlockWrite(stamp);
+        }
+    }
+
+    long property(String name) {
+        return call(() -> db.getLongProperty(name));
+    }
+
+    private void run(Action action) {
+        var _ =
+                call(() -> {
+                    action.run();
+                    return true;
+                });
+    }
+
+    private <T extends @Nullable Object> T call(Operation<T> operation) {
+        long stamp = handles.readLock();
+        try {
+            if (closed) {
+                throw new InvalidStateStoreException(directory + " is closed");
+            }
+            return operation.run();
+        } catch (RocksDBException e) {
+            Failure failure = new Failure(directory, e);
+            if (failure.isDamage()) {
+                damaged = true;
+            }
+            throw failure;
+        } finally {
+            handles.unlockRead(stamp);
+        }
+    }
+
+    /** Moves only when the caller asks for another row, because a move may pass many tombstones. */
+    private final class Range implements KeyValueIterator<Bytes, byte[]> {
+        private final RocksIterator rows = db.newIterator();
+        private final byte[] first;
+        private final byte[] last;
+        private final boolean backward;
+        private @Nullable KeyValue<Bytes, byte[]> ahead;
+        private boolean started;
+        private boolean ended;
+
+        Range(byte[] from, byte[] to, boolean backward) {
+            this.first = backward ? to : from;
+            this.last = backward ? from : to;
+            this.backward = backward;
+            iterators.add(this);
+        }
+
+        @Override
+        public boolean hasNext() {
+            if (ahead == null && !ended) {
+                run(this::advance);
+            }
+            return ahead != null;
+        }
+
+        private void advance() throws RocksDBException {
+            if (started && backward) {
+                rows.prev();
+            } else if (started) {
+                rows.next();
+            } else if (backward) {
+                rows.seekForPrev(first);
+            } else {
+                rows.seek(first);
+            }
+            started = true;
+            if (rows.isValid()) {
+                byte[] key = rows.key();
+                int order = Arrays.compareUnsigned(key, last);
+                if (backward ? order >= 0 : order <= 0) {
+                    ahead = KeyValue.pair(Bytes.wrap(key), rows.value());
+                }
+            } else {
+                rows.status(); // A read error must not look like the end of the range.
+            }
+            ended = ahead == null;
+        }
+
+        @Override
+        public KeyValue<Bytes, byte[]> next() {
+            KeyValue<Bytes, byte[]> row = peek();
+            ahead = null;
+            return row;
+        }
+
+        @Override
+        public Bytes peekNextKey() {
+            return peek().key;
+        }
+
+        private KeyValue<Bytes, byte[]> peek() {
+            if (!hasNext() || ahead == null) {
+                throw new NoSuchElementException();
+            }
+            return ahead;
+        }
+
+        @Override
+        public void close() {
+            ended = true;
+            long stamp = handles.readLock();
+            try {
+                iterators.remove(this);
+                rows.close(); // Has no effect if the store has closed it.
+            } finally {
+                handles.unlockRead(stamp);
+            }
+        }
+    }
+}

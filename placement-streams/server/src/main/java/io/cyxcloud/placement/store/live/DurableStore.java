@@ -1,0 +1,223 @@
+package io.cyxcloud.placement.store.live;
+
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.placement.store.RocksStore;
+import io.cyxcloud.placement.store.live.Snapshot.Compaction;
+import io.cyxcloud.placement.store.live.StorePreparation.Start;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An open store with its snapshots.
+ *
+ * <p>A snapshot is taken while the task keeps writing, so no command waits for it. It may therefore
+ * hold rows of the open transaction, and is published only once that has committed. Its position is
+ * the one from before it was taken: restoring a record twice is harmless.
+ *
+ * <p>One thread at a time may take snapshots and compact, while another closes the store.
+ */
+final class DurableStore {
+    /** Longer than any transaction. */
+    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(15);
+
+    private static final Duration READERS_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Logger LOG = LoggerFactory.getLogger(DurableStore.class);
+
+    private final StoreDirectory directory;
+    private final String task;
+    private final String topicId;
+    private final OpenStore store;
+    private volatile Compaction compaction;
+
+    // guarded by this
+    private long snapshotsBegun;
+    private long publishedNumber;
+    private long publishedOffset;
+    private boolean closed;
+
+    private DurableStore(StoreDirectory directory, String task, Start start, RocksStore rows) {
+        this.directory = directory;
+        this.task = task;
+        this.topicId = start.topicId();
+        ChangelogPosition position =
+                start.snapshot().map(Snapshot::position).orElse(ChangelogPosition.START);
+        this.store = new OpenStore(rows, position);
+        this.publishedOffset = position.next();
+        this.compaction =
+                start.snapshot()
+                        .map(Snapshot::compaction)
+                        .orElseGet(() -> new Compaction(0, System.currentTimeMillis()));
+    }
+
+    /**
+     * Opens a prepared store.
+     *
+     * @throws IOException if it cannot be opened; a damaged snapshot is then deleted
+     */
+    static DurableStore open(StoreDirectory directory, String task, Start start, long budgetBytes)
+            throws IOException {
+        try {
+            if (start.snapshot().isPresent()) {
+                directory.linkLive(start.snapshot().get());
+            }
+            directory.announce(
+                    task, start.snapshot().map(Snapshot::position).orElse(ChangelogPosition.START));
+            RocksStore rows = RocksStore.open(directory.live(), budgetBytes);
+            return new DurableStore(directory, task, start, rows);
+        } catch (NoSuchFileException e) {
+            directory.deleteAll();
+            throw new IOException(e.getMessage() + " is missing", e);
+        } catch (RocksStore.Failure e) {
+            if (e.isDamage()) {
+                directory.deleteAll();
+            }
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    OpenStore store() {
+        return store;
+    }
+
+    Compaction lastCompaction() {
+        return compaction;
+    }
+
+    synchronized boolean isClosed() {
+        return closed;
+    }
+
+    /** Returns whether the store has moved on since its snapshot. */
+    synchronized boolean isAheadOfSnapshot() {
+        return store.position().next() != publishedOffset;
+    }
+
+    /**
+     * Replaces the snapshot.
+     *
+     * @return false if the store closed first, or its transaction did not commit
+     */
+    boolean snapshot() throws IOException, InterruptedException {
+        long number = beginSnapshot();
+        Compaction compacted = compaction;
+        ChangelogPosition before = store.position();
+        Path target = directory.newSnapshot();
+        String name = String.valueOf(target.getFileName());
+        try {
+            long rowCount = store.rows().rowCount();
+            store.rows().snapshotTo(target);
+            Optional<ChangelogPosition> after = store.awaitCommitted(COMMIT_TIMEOUT);
+            if (after.isEmpty()) {
+                return false;
+            }
+            ChangelogPosition position = before.withAnchorOf(after.get());
+            return publish(
+                    number, new Snapshot(name, topicId, task, position, rowCount, compacted));
+        } finally {
+            if (directory.snapshot().filter(kept -> kept.directory().equals(name)).isEmpty()) {
+                StoreDirectory.delete(target);
+            }
+        }
+    }
+
+    /**
+     * Removes the rows that were deleted or overwritten before the call from all files.
+     *
+     * @return false if the store closed first, or its transaction did not commit
+     */
+    boolean compact() throws IOException, InterruptedException {
+        Compaction started = new Compaction(store.position().next(), System.currentTimeMillis());
+        Compaction previous = compaction;
+        boolean isDone = false;
+        try {
+            store.rows().compact();
+            compaction = started;
+            isDone = snapshot() && awaitObsoleteFilesDeleted();
+            return isDone;
+        } finally {
+            if (!isDone) {
+                compaction = previous;
+            }
+        }
+    }
+
+    /** Takes a last snapshot if every row is committed, and deletes the live files. */
+    void close() {
+        try {
+            if (store.isCommitted() && isAheadOfSnapshot() && !store.rows().isDamaged()) {
+                var _ = snapshot();
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("Cannot take a snapshot of {}: {}", directory.root(), e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        synchronized (this) {
+            closed = true;
+        }
+        store.close();
+        try {
+            if (store.rows().isDamaged()) {
+                // The snapshot shares its table files with the live store.
+                LOG.warn("Discarding the damaged store {}", directory.root());
+                directory.deleteAll();
+            } else {
+                StoreDirectory.delete(directory.live());
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot clean up {}: {}", directory.root(), e.toString());
+        }
+    }
+
+    private synchronized long beginSnapshot() {
+        return ++snapshotsBegun;
+    }
+
+    private synchronized boolean publish(long number, Snapshot snapshot) throws IOException {
+        if (closed || number < publishedNumber) {
+            return false;
+        }
+        directory.publish(snapshot);
+        publishedNumber = number;
+        publishedOffset = snapshot.position().next();
+        return true;
+    }
+
+    /** An iterator keeps the files from before a compaction until it is closed. */
+    private boolean awaitObsoleteFilesDeleted() throws IOException, InterruptedException {
+        Set<Path> files = new HashSet<>(StoreDirectory.list(directory.live()));
+        files.removeIf(file -> !file.toString().endsWith(".sst"));
+        long deadlineNs = System.nanoTime() + READERS_TIMEOUT.toNanos();
+        while (true) {
+            files.removeAll(store.rows().tableFiles());
+            files.removeIf(Files::notExists);
+            if (files.isEmpty()) {
+                return deleteLeftovers();
+            }
+            if (System.nanoTime() - deadlineNs > 0) {
+                throw new IOException("a reader still uses " + files.iterator().next());
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    /** Deletes the remains of failed snapshots, and makes all deletions durable. */
+    private synchronized boolean deleteLeftovers() throws IOException {
+        if (closed || snapshotsBegun != publishedNumber) {
+            return false; // The store is closing.
+        }
+        directory.deleteLeftovers(true);
+        DurableFiles.sync(directory.live());
+        DurableFiles.sync(directory.root());
+        return true;
+    }
+}

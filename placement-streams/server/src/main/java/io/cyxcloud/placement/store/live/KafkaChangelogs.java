@@ -1,0 +1,125 @@
+package io.cyxcloud.placement.store.live;
+
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.RecordCursor;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/** The changelogs on real brokers. Its clients connect on first use. */
+public final class KafkaChangelogs implements Changelogs {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final KafkaAccess kafka;
+    private final Admin admin;
+    private final ReentrantLock cursorLock = new ReentrantLock();
+    private @Nullable RecordCursor cursor; // guarded by cursorLock
+
+    public KafkaChangelogs(KafkaAccess kafka) {
+        this.kafka = kafka;
+        this.admin =
+                Admin.create(
+                        kafka.with(
+                                Map.of(
+                                        "request.timeout.ms", (int) TIMEOUT.toMillis(),
+                                        "default.api.timeout.ms", (int) TIMEOUT.toMillis())));
+    }
+
+    @Override
+    public String topicId(TopicPartition changelog) throws IOException {
+        var topics = await(admin.describeTopics(List.of(changelog.topic())).allTopicNames());
+        return Objects.requireNonNull(topics.get(changelog.topic())).topicId().toString();
+    }
+
+    @Override
+    public Extent extent(TopicPartition changelog) throws IOException {
+        long start = offset(changelog, OffsetSpec.earliest());
+        return new Extent(start, offset(changelog, OffsetSpec.latest()));
+    }
+
+    /** Ignores transactions: the marker that commits the record may not be written yet. */
+    @Override
+    public OptionalInt checksum(TopicPartition changelog, long offset) throws IOException {
+        try {
+            cursorLock.lockInterruptibly();
+        } catch (InterruptedException e) {
+            throw interrupted();
+        }
+        try {
+            if (cursor == null) {
+                cursor = RecordCursor.uncommitted(kafka, TIMEOUT);
+            }
+            var _ = cursor.open(changelog);
+            ConsumerRecord<byte[], byte[]> record = cursor.at(offset);
+            return record == null
+                    ? OptionalInt.empty()
+                    : OptionalInt.of(ChangelogPosition.checksum(record.key(), record.value()));
+        } catch (KafkaException e) {
+            throw new IOException("cannot read " + changelog + ": " + e.getMessage(), e);
+        } finally {
+            cursorLock.unlock();
+        }
+    }
+
+    @Override
+    public boolean isEmpty(TopicPartition changelog, long from, long to) throws IOException {
+        try (RecordCursor committed = RecordCursor.committed(kafka, TIMEOUT)) {
+            long stableEnd = committed.open(changelog);
+            ConsumerRecord<byte[], byte[]> next = committed.from(from);
+            return (next == null ? stableEnd : next.offset()) >= to;
+        } catch (KafkaException e) {
+            throw new IOException("cannot read " + changelog + ": " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void close() {
+        admin.close(Duration.ZERO);
+        cursorLock.lock();
+        try {
+            if (cursor != null) {
+                cursor.close();
+            }
+        } finally {
+            cursorLock.unlock();
+        }
+    }
+
+    private long offset(TopicPartition changelog, OffsetSpec spec) throws IOException {
+        return await(admin.listOffsets(Map.of(changelog, spec)).partitionResult(changelog))
+                .offset();
+    }
+
+    private static <T> T await(KafkaFuture<T> response) throws IOException {
+        try {
+            return response.get(2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            // The message omits the cause's, whose timestamps would count as startup progress.
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw new IOException(
+                    "cannot look up its changelog: " + cause.getClass().getSimpleName(), e);
+        } catch (InterruptedException e) {
+            throw interrupted();
+        }
+    }
+
+    private static InterruptedIOException interrupted() {
+        Thread.currentThread().interrupt();
+        return new InterruptedIOException();
+    }
+}

@@ -1,0 +1,224 @@
+package io.cyxcloud.placement.store.live;
+
+import io.cyxcloud.placement.store.CheckpointSource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.streams.errors.LockException;
+import org.apache.kafka.streams.processor.TaskId;
+import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state stores of one instance, for active and standby tasks alike. Thread-safe.
+ *
+ * <p>Kafka Streams must use {@link RestoreConsumer} and {@link ChangelogWrites} with these stores,
+ * and call {@link #onPoll} for each poll of a stream thread.
+ */
+public final class LiveStores implements AutoCloseable {
+    /**
+     * How long a stream thread may wait for stores between two polls. Its other tasks pause
+     * meanwhile, and their transaction times out after five seconds.
+     */
+    private static final Duration WAIT_PER_POLL_MAX = Duration.ofSeconds(2);
+
+    /** Each load holds one checkpoint file in memory, and occupies a core. */
+    private static final int LOADS_MAX = 2;
+
+    private static final Duration MAINTENANCE_EVERY = Duration.ofSeconds(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+    private static final Pattern STORE_DIRECTORY = Pattern.compile("([a-z]+)-(\\d{1,9})");
+    private static final ThreadLocal<long[]> WAITED_NS = ThreadLocal.withInitial(() -> new long[1]);
+    private static final Logger LOG = LoggerFactory.getLogger(LiveStores.class);
+
+    private final StoreContext context;
+    private final Path root;
+    private final Map<TopicPartition, StoreSlot> slots = new ConcurrentHashMap<>();
+    private final StoreMaintenance maintenance;
+    private final Thread thread;
+
+    /**
+     * Creates the stores without touching the state directory.
+     *
+     * @param changelogs closed with this object
+     * @param lossListener receives evidence that a changelog has lost committed records
+     * @param isSettled whether the folds run, and every task has asked for its store. Only then are
+     *     other stores deleted
+     */
+    public LiveStores(
+            StoreSettings settings,
+            Changelogs changelogs,
+            CheckpointSource checkpoints,
+            Consumer<String> lossListener,
+            BooleanSupplier isSettled) {
+        context =
+                new StoreContext(
+                        settings, changelogs, checkpoints, lossListener, new Semaphore(LOADS_MAX));
+        root = settings.stateDir().resolve("stores");
+        maintenance = new StoreMaintenance(slots.values(), context, isSettled);
+        thread = Thread.ofPlatform().daemon().name("store-maintenance").unstarted(this::maintain);
+    }
+
+    /** Returns the supplier of a store for the topology. */
+    public KeyValueBytesStoreSupplier supplier(String store) {
+        return new TaskStore.Supplier(store, task -> open(store, task.taskId()));
+    }
+
+    /**
+     * Finds the snapshots on disk and starts the maintenance. Call it each time that Kafka Streams
+     * has locked the state directory, before starting it.
+     */
+    public synchronized void start() throws IOException {
+        findSlots();
+        for (StoreSlot slot : slots.values()) {
+            Optional<Snapshot> snapshot = slot.directory().snapshot();
+            if (snapshot.isPresent() && slot.current() == null) {
+                slot.directory().announce(snapshot.get().task(), snapshot.get().position());
+            }
+        }
+        if (thread.getState() == Thread.State.NEW) {
+            thread.start();
+        }
+    }
+
+    /** Ends all preparations. Call it after Kafka Streams has stopped. */
+    public void stop() {
+        slots.values().forEach(StoreSlot::cancelPreparation);
+        try {
+            for (StoreSlot slot : slots.values()) {
+                slot.awaitCancellation();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Deletes all stores. Kafka Streams must have locked the state directory, and not run. */
+    public void deleteAll() throws IOException {
+        findSlots();
+        for (StoreSlot slot : slots.values()) {
+            if (!slot.deleteIfUnused(Duration.ZERO)) {
+                throw new IOException("the store " + slot + " is still in use");
+            }
+        }
+    }
+
+    /** Renews the time for which the calling stream thread may wait for stores. */
+    public static void onPoll() {
+        WAITED_NS.get()[0] = 0;
+    }
+
+    /** Describes the stores for which tasks are waiting; empty if there is none. */
+    public Optional<String> delay() {
+        Stream<String> loads = slots.values().stream().flatMap(slot -> slot.loading().stream());
+        Stream<String> failures = slots.values().stream().flatMap(slot -> slot.failure().stream());
+        return Stream.concat(loads.sorted(), failures.sorted().limit(1))
+                .reduce((first, second) -> first + "; " + second);
+    }
+
+    /**
+     * Returns when no file holds a row whose deletion or replacement was committed to a changelog
+     * before the call. Open stores catch up and are compacted; the others are deleted.
+     *
+     * @throws IOException if a store fails, or makes no progress for a minute
+     */
+    public void purge() throws IOException, InterruptedException {
+        if (thread.getState() == Thread.State.NEW) {
+            throw new IOException("cannot purge the stores before the folds have started");
+        }
+        maintenance.purge();
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+        stop();
+        try {
+            if (thread.isAlive() && !thread.join(STOP_TIMEOUT)) {
+                LOG.warn("The maintenance of the stores did not stop within {}", STOP_TIMEOUT);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        context.changelogs().close();
+    }
+
+    /** Returns the open store of a changelog partition; null if there is none. Does not block. */
+    @Nullable OpenStore find(TopicPartition changelog) {
+        StoreSlot slot = slots.get(changelog);
+        DurableStore open = slot == null ? null : slot.current();
+        return open == null ? null : open.store();
+    }
+
+    /**
+     * Opens a task's store.
+     *
+     * @throws LockException if it is not ready, which makes Kafka Streams try the task again later
+     */
+    TaskStore.Lease open(String store, TaskId task) {
+        StoreSlot slot = slot(store, task.partition());
+        long[] waitedNs = WAITED_NS.get();
+        long startNs = System.nanoTime();
+        try {
+            OpenStore opened =
+                    slot.tryOpen(task.toString(), WAIT_PER_POLL_MAX.minusNanos(waitedNs[0]))
+                            .orElseThrow(
+                                    () -> new LockException("the store " + slot + " is not ready"));
+            return new TaskStore.Lease(opened, slot::close);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        } finally {
+            waitedNs[0] += System.nanoTime() - startNs;
+        }
+    }
+
+    StoreSlot slot(String store, int partition) {
+        StoreSettings settings = context.settings();
+        return slots.computeIfAbsent(
+                new TopicPartition(settings.changelogTopic().apply(store), partition),
+                changelog ->
+                        new StoreSlot(
+                                store,
+                                new StoreDirectory(
+                                        root.resolve(store + "-" + partition),
+                                        settings.stateDir().resolve(settings.applicationId()),
+                                        changelog),
+                                context));
+    }
+
+    private void findSlots() throws IOException {
+        if (Files.exists(root)) {
+            for (Path entry : StoreDirectory.list(root)) {
+                Matcher name = STORE_DIRECTORY.matcher(String.valueOf(entry.getFileName()));
+                if (name.matches()) {
+                    var _ = slot(name.group(1), Integer.parseInt(name.group(2)));
+                }
+            }
+        }
+    }
+
+    private void maintain() {
+        try {
+            while (true) {
+                Thread.sleep(MAINTENANCE_EVERY);
+                maintenance.step();
+            }
+        } catch (InterruptedException _) {
+            // The instance is stopping.
+        }
+    }
+}

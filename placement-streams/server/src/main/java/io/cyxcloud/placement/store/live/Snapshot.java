@@ -1,0 +1,76 @@
+package io.cyxcloud.placement.store.live;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Describes a local copy of a store that holds only committed rows. It is stored as one line of
+ * these fields, followed by their CRC-32C.
+ *
+ * @param directory the name of the directory with the RocksDB files
+ * @param topicId the Kafka id of the changelog, which changes if the topic is created again
+ * @param task the id of the Kafka Streams task that uses the store
+ * @param rowCount an estimate
+ */
+record Snapshot(
+        String directory,
+        String topicId,
+        String task,
+        ChangelogPosition position,
+        long rowCount,
+        Compaction compaction) {
+
+    /**
+     * The last time that the store had no obsolete rows.
+     *
+     * @param offset the changelog position then
+     * @param timeMs Unix ms
+     */
+    record Compaction(long offset, long timeMs) {}
+
+    String encode() {
+        String fields =
+                Stream.of(
+                                directory,
+                                topicId,
+                                task,
+                                position.next(),
+                                position.markerFollows(),
+                                position.anchorOffset(),
+                                position.anchorChecksum(),
+                                rowCount,
+                                compaction.offset(),
+                                compaction.timeMs())
+                        .map(String::valueOf)
+                        .collect(Collectors.joining(" "));
+        return withChecksum(fields);
+    }
+
+    /** Parses the result of {@link #encode}; empty if it is damaged. */
+    static Optional<Snapshot> decode(String text) {
+        int checksumAt = text.lastIndexOf(' ');
+        if (checksumAt < 0 || !text.equals(withChecksum(text.substring(0, checksumAt)))) {
+            return Optional.empty();
+        }
+        String[] fields = text.split(" ", -1);
+        return Optional.of(
+                new Snapshot(
+                        fields[0],
+                        fields[1],
+                        fields[2],
+                        new ChangelogPosition(
+                                Long.parseLong(fields[3]),
+                                Boolean.parseBoolean(fields[4]),
+                                Long.parseLong(fields[5]),
+                                Integer.parseInt(fields[6])),
+                        Long.parseLong(fields[7]),
+                        new Compaction(Long.parseLong(fields[8]), Long.parseLong(fields[9]))));
+    }
+
+    private static String withChecksum(String fields) {
+        int checksum = ChangelogPosition.checksum(fields.getBytes(StandardCharsets.UTF_8), null);
+        return fields + " " + Integer.toHexString(checksum) + "\n";
+    }
+}

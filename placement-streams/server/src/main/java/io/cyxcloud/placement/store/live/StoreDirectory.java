@@ -1,0 +1,136 @@
+package io.cyxcloud.placement.store.live;
+
+import io.cyxcloud.events.file.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.streams.state.internals.OffsetCheckpoint;
+
+/**
+ * The files of one partition of a store. {@link StoreSlot} coordinates the threads that use them.
+ *
+ * <pre>
+ * stores/STORE-PARTITION/SNAPSHOT       describes the snapshot; replaced atomically
+ * stores/STORE-PARTITION/snapshot-ID/   its RocksDB files, which never change
+ * stores/STORE-PARTITION/live/          the open store; never used again after it closes
+ * APPLICATION/TASK/.checkpoint          the position, for the task assignor of Kafka Streams
+ * </pre>
+ *
+ * <p>The rows are outside the task's directory, which Kafka Streams wipes after an unclean stop.
+ *
+ * @param root the directory {@code stores/STORE-PARTITION}
+ * @param tasks the directory {@code APPLICATION}
+ */
+record StoreDirectory(Path root, Path tasks, TopicPartition changelog) {
+    private static final String POINTER = "SNAPSHOT";
+    private static final String STREAMS_CHECKPOINT = ".checkpoint";
+
+    /** Kafka Streams ignores the checkpoint file of an otherwise empty directory. */
+    private static final String STREAMS_PLACEHOLDER = "store";
+
+    Path live() {
+        return root.resolve("live");
+    }
+
+    /** Returns the path for a new directory, which is garbage until it is published. */
+    Path newSnapshot() {
+        return root.resolve("snapshot-" + UUID.randomUUID());
+    }
+
+    /** Returns the current snapshot; empty if there is none, or its description is damaged. */
+    Optional<Snapshot> snapshot() throws IOException {
+        try {
+            byte[] text = Files.readAllBytes(root.resolve(POINTER));
+            return Snapshot.decode(new String(text, StandardCharsets.UTF_8));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Makes a finished directory the durable snapshot, and deletes the previous one. */
+    void publish(Snapshot snapshot) throws IOException {
+        Optional<Snapshot> previous = snapshot();
+        DurableFiles.sync(root.resolve(snapshot.directory()));
+        DurableFiles.sync(root);
+        DurableFiles.replace(root.resolve(POINTER), snapshot.encode());
+        if (previous.isPresent()) {
+            delete(root.resolve(previous.get().directory()));
+        }
+    }
+
+    /** Gives the live directory a snapshot's content. RocksDB never modifies the files it finds. */
+    void linkLive(Snapshot snapshot) throws IOException {
+        Path source = root.resolve(snapshot.directory());
+        if (!Files.exists(source.resolve("CURRENT"))) {
+            // RocksDB would create an empty store.
+            throw new NoSuchFileException(source.resolve("CURRENT").toString());
+        }
+        Files.createDirectory(live());
+        for (Path file : list(source)) {
+            Files.createLink(live().resolve(file.getFileName()), file);
+        }
+    }
+
+    /** Creates the directory, and deletes everything in it that is not the snapshot. */
+    void deleteLeftovers(boolean keepsLive) throws IOException {
+        DurableFiles.createDirectories(root);
+        Path pointer = root.resolve(POINTER);
+        Path kept = snapshot().map(found -> root.resolve(found.directory())).orElse(pointer);
+        for (Path entry : list(root)) {
+            if (!entry.equals(pointer)
+                    && !entry.equals(kept)
+                    && !(keepsLive && entry.equals(live()))) {
+                delete(entry);
+            }
+        }
+    }
+
+    /** Deletes all files durably. The store must be closed. */
+    void deleteAll() throws IOException {
+        if (!Files.exists(root)) {
+            return;
+        }
+        Optional<Snapshot> snapshot = snapshot();
+        if (snapshot.isPresent()) {
+            Path task = tasks.resolve(snapshot.get().task());
+            Files.deleteIfExists(task.resolve(STREAMS_PLACEHOLDER));
+            Files.deleteIfExists(task.resolve(STREAMS_CHECKPOINT));
+        }
+        Files.deleteIfExists(root.resolve(POINTER));
+        DurableFiles.sync(root); // No description may outlive a part of its snapshot.
+        delete(root);
+        DurableFiles.syncParent(root);
+    }
+
+    /**
+     * Reports a position to Kafka Streams, which prefers the instance with the smallest lag. It has
+     * no effect on which records are restored.
+     */
+    void announce(String task, ChangelogPosition position) throws IOException {
+        Path directory = Files.createDirectories(tasks.resolve(task));
+        long last = position.next() == 0 ? OffsetCheckpoint.OFFSET_UNKNOWN : position.next() - 1;
+        new OffsetCheckpoint(directory.resolve(STREAMS_CHECKPOINT).toFile())
+                .write(Map.of(changelog, last));
+        Files.createDirectories(directory.resolve(STREAMS_PLACEHOLDER));
+    }
+
+    static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.toList();
+        }
+    }
+
+    /** Deletes a file or a directory tree, if it exists. */
+    static void delete(Path path) throws IOException {
+        Utils.delete(path.toFile());
+    }
+}
