@@ -1,6 +1,7 @@
 package io.cyxcloud.perf;
 
 import io.cyxcloud.perf.compare.BenchCompareCommand;
+import io.cyxcloud.perf.compare.BenchRestartCommand;
 import io.cyxcloud.perf.disk.BenchStoreCommand;
 import io.cyxcloud.perf.fold.BenchFoldCommand;
 import io.cyxcloud.perf.kernel.BenchKernelsCommand;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             BenchS3Command.class,
             BenchCompareCommand.class,
+            BenchRestartCommand.class,
             BenchKernelsCommand.class,
             BenchTransportCommand.class,
             BenchStoreCommand.class,

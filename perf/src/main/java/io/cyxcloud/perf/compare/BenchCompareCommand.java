@@ -11,8 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,9 +32,6 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchCompareCommand implements Callable<Integer> {
-    /** The time allowed for removing the servers and their data after Ctrl-C. */
-    private static final long STOP_SECONDS_MAX = 180;
-
     private static final int WARMUP_SECONDS_MAX = 60;
 
     @Spec CommandSpec spec;
@@ -130,7 +125,7 @@ public final class BenchCompareCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         ComparePlan plan = plan();
-        Product subject = checkout("CyxCloud", "--checkout", checkout);
+        Product subject = Checkout.ofOption(spec, "CyxCloud", "--checkout", checkout);
         Product peer = peer();
         if (!Files.isDirectory(directory)) {
             throw usageError("--directory: " + directory + " is not a directory");
@@ -139,22 +134,11 @@ public final class BenchCompareCommand implements Callable<Integer> {
             throw usageError("measuring CPU time needs Linux's /proc");
         }
         Files.createDirectories(output);
-        Thread main = Thread.currentThread();
-        CountDownLatch finished = new CountDownLatch(1);
-        Thread onSignal = new Thread(() -> interruptAndAwait(main, finished), "bench-stop");
-        Runtime.getRuntime().addShutdownHook(onSignal);
-        try {
+        try (var _ = new StopSignal()) {
             return compare(plan, subject, peer);
         } catch (InterruptedException e) {
             progress("interrupted; the servers and their data have been removed");
             return 1;
-        } finally {
-            finished.countDown();
-            try {
-                var _ = Runtime.getRuntime().removeShutdownHook(onSignal);
-            } catch (IllegalStateException alreadyShuttingDown) {
-                // The hook is running, and the latch has released it.
-            }
         }
     }
 
@@ -254,7 +238,7 @@ public final class BenchCompareCommand implements Callable<Integer> {
             if (minio != null) {
                 throw usageError("--minio and --baseline are mutually exclusive");
             }
-            return checkout("baseline", "--baseline", baseline);
+            return Checkout.ofOption(spec, "baseline", "--baseline", baseline);
         }
         Optional<Path> program =
                 Optional.ofNullable(minio)
@@ -266,14 +250,6 @@ public final class BenchCompareCommand implements Callable<Integer> {
                             + " DIR -c conda-forge minio-server', and pass --minio DIR/bin/minio");
         }
         return new Minio(program.orElseThrow().toAbsolutePath());
-    }
-
-    private Checkout checkout(String name, String option, Path home) {
-        if (!Files.isExecutable(home.resolve(Checkout.LAUNCHER))) {
-            throw usageError(
-                    option + ": " + home + " is not a CyxCloud checkout: it has no launcher");
-        }
-        return new Checkout(name, home.toAbsolutePath());
     }
 
     private void requireInRange(String option, int value, int min, int max) {
@@ -291,14 +267,5 @@ public final class BenchCompareCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         err.printf("%2d:%02d %s%n", elapsed.toMinutes(), elapsed.toSecondsPart(), line);
         err.flush();
-    }
-
-    private static void interruptAndAwait(Thread main, CountDownLatch finished) {
-        main.interrupt();
-        try {
-            var _ = finished.await(STOP_SECONDS_MAX, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

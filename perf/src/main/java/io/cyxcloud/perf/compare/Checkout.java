@@ -1,6 +1,7 @@
 package io.cyxcloud.perf.compare;
 
 import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -9,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 
 /**
@@ -31,6 +34,20 @@ record Checkout(String name, Path home) implements Product {
                     "broker.controllerPort",
                     "placement.port",
                     "dev.nodePort");
+
+    /**
+     * Returns the checkout that a command-line option names.
+     *
+     * @throws ParameterException if the directory has no launcher
+     */
+    static Checkout ofOption(CommandSpec spec, String name, String option, Path home) {
+        if (!Files.isExecutable(home.resolve(LAUNCHER))) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    option + ": " + home + " is not a CyxCloud checkout: it has no launcher");
+        }
+        return new Checkout(name, home.toAbsolutePath());
+    }
 
     @Override
     public String description() throws InterruptedException {
@@ -77,6 +94,15 @@ record Checkout(String name, Path home) implements Product {
                 throw new IOException("could not kill process " + pid + " from " + file);
             }
         }
+    }
+
+    /** Deletes the state stores of a stopped server. */
+    void deleteState(Path directory) throws IOException {
+        Path state = data(directory).resolve("state");
+        if (!Files.isDirectory(state)) {
+            throw new IOException(name + " has no state stores in " + state);
+        }
+        DirectoryTree.delete(state);
     }
 
     private List<String> command(Layout layout, Path directory) {

@@ -50,15 +50,15 @@ public final class S3Load {
     /** Continues across bursts, so that no PUT overwrites an object. */
     private long requestCount;
 
-    private S3Load(URI endpoint, AwsCredentials credentials) {
+    private S3Load(URI endpoint, RequestSigner signer) {
         this.endpoint = endpoint;
-        this.signer = new RequestSigner(credentials, "us-east-1");
+        this.signer = signer;
     }
 
     /** Creates the bucket that the bursts use. */
     public static S3Load open(URI endpoint, AwsCredentials credentials)
             throws IOException, InterruptedException {
-        S3Load load = new S3Load(endpoint, credentials);
+        S3Load load = new S3Load(endpoint, new RequestSigner(credentials, "us-east-1"));
         load.runAll(
                 "create the bucket",
                 1,
@@ -68,6 +68,14 @@ public final class S3Load {
                     return false;
                 });
         return load;
+    }
+
+    /** Returns a load that continues this one, after the server has restarted at an endpoint. */
+    public S3Load movedTo(URI restarted) {
+        S3Load moved = new S3Load(restarted, signer);
+        moved.storedCounts.putAll(storedCounts);
+        moved.requestCount = requestCount;
+        return moved;
     }
 
     /** Writes new objects until the duration has passed or {@code countMax} have been sent. */

@@ -1,0 +1,107 @@
+package io.cyxcloud.perf.compare;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code cyxcloud bench restart}. */
+@Command(
+        name = "restart",
+        mixinStandardHelpOptions = true,
+        description = "Measure the time from kill -9 to the first GET, with and without local state.",
+        footer = {
+            "Starts a development cluster in a temporary directory and fills it through S3. The"
+                    + " default run takes up to an hour per checkout, and 20 GB of disk space.",
+            "Exit code: 0 on success, even if a target is missed; 1 if a server failed; 2 for"
+                    + " invalid options."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class BenchRestartCommand implements Callable<Integer> {
+    @Spec CommandSpec spec;
+
+    @Option(
+            names = "--objects",
+            defaultValue = "5000000",
+            paramLabel = "N",
+            description = "Number of objects. Default: ${DEFAULT-VALUE}.")
+    long objectCount;
+
+    @Option(
+            names = "--rounds",
+            defaultValue = "3",
+            paramLabel = "N",
+            description = "Restarts per figure; the median counts. Default: ${DEFAULT-VALUE}.")
+    int rounds;
+
+    @Option(
+            names = "--baseline",
+            paramLabel = "DIR",
+            description = "Also measure this CyxCloud checkout, and compare recovery with it.")
+    @Nullable Path baseline;
+
+    @Option(
+            names = "--checkout",
+            defaultValue = "${sys:cyxcloud.home:-.}",
+            paramLabel = "DIR",
+            description = "CyxCloud checkout to measure. Default: this one.")
+    Path checkout;
+
+    @Option(
+            names = "--directory",
+            defaultValue = "${sys:java.io.tmpdir}",
+            paramLabel = "DIR",
+            description =
+                    "Directory for the temporary data. Default: the system's temporary directory.")
+    Path directory;
+
+    @Override
+    public Integer call() {
+        require(objectCount >= 1, "--objects " + objectCount + ": expected 1 or more");
+        require(rounds >= 1 && rounds <= 100, "--rounds " + rounds + ": expected 1 to 100");
+        require(Files.isDirectory(directory), "--directory: " + directory + " is not a directory");
+        Checkout subject = Checkout.ofOption(spec, "CyxCloud", "--checkout", checkout);
+        Checkout peer =
+                baseline == null
+                        ? null
+                        : Checkout.ofOption(spec, "baseline", "--baseline", baseline);
+        try (var _ = new StopSignal()) {
+            RestartTimes times = measure(subject);
+            PrintWriter out = spec.commandLine().getOut();
+            out.print(times.report(objectCount, peer == null ? null : measure(peer)));
+            out.flush();
+            return 0;
+        } catch (IOException e) {
+            progress("failed: " + e.getMessage());
+            return 1;
+        } catch (InterruptedException e) {
+            progress("interrupted; the servers and their data have been removed");
+            return 1;
+        }
+    }
+
+    private RestartTimes measure(Checkout product) throws IOException, InterruptedException {
+        progress(product.name() + ": " + product.description());
+        return RestartRun.measure(
+                product, directory.toAbsolutePath(), objectCount, rounds, this::progress);
+    }
+
+    private void require(boolean condition, String message) {
+        if (!condition) {
+            throw new ParameterException(spec.commandLine(), message);
+        }
+    }
+
+    private void progress(String line) {
+        PrintWriter err = spec.commandLine().getErr();
+        err.println(line);
+        err.flush();
+    }
+}

@@ -1,0 +1,113 @@
+package io.cyxcloud.perf.compare;
+
+import io.cyxcloud.perf.measure.Median;
+import io.cyxcloud.perf.s3.Payload;
+import io.cyxcloud.perf.s3.S3Load;
+import io.cyxcloud.server.process.DirectoryTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/**
+ * Measures the restarts of one checkout's development cluster. Each restart follows kill -9 of all
+ * its processes, including the broker. Not thread-safe.
+ */
+final class RestartRun implements AutoCloseable {
+    /** Small objects load fastest. Restart time depends on the number of rows. */
+    private static final Payload PAYLOAD = new Payload(64, 1);
+
+    private static final int PUTS_IN_FLIGHT = 64;
+    private static final Duration REPORT_EVERY = Duration.ofSeconds(30);
+    private static final Duration GET_TIMEOUT = Duration.ofMinutes(30);
+    private static final Duration GET_BACKOFF = Duration.ofMillis(20);
+
+    private final Checkout checkout;
+    private final Path directory;
+    private final Consumer<String> progress;
+    private Product.Server server;
+    private S3Load load;
+
+    private RestartRun(Checkout checkout, Path directory, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        this.checkout = checkout;
+        this.directory = directory;
+        this.progress = line -> progress.accept(checkout.name() + ": " + line);
+        server = checkout.start(Layout.ONE_PROCESS, directory);
+        try {
+            load = S3Load.open(server.endpoint(), server.credentials());
+            load.store(PAYLOAD, 1);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            server.process().close();
+            throw e;
+        }
+    }
+
+    /** Runs all measurements in a new directory under {@code parent}, and deletes it. */
+    static RestartTimes measure(
+            Checkout checkout, Path parent, long objectCount, int rounds, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        Path directory = Files.createTempDirectory(parent, "cyxcloud-restart");
+        try (RestartRun run = new RestartRun(checkout, directory, progress)) {
+            double empty = run.median("empty", rounds, false);
+            run.fill(objectCount);
+            double loaded = run.median("loaded", rounds, false);
+            double withoutState = run.median("without local state", rounds, true);
+            return new RestartTimes(checkout.name(), empty, loaded, withoutState);
+        } finally {
+            DirectoryTree.delete(directory);
+        }
+    }
+
+    private void fill(long objectCount) throws IOException, InterruptedException {
+        for (long stored = 1; stored < objectCount; ) {
+            S3Load.Burst burst =
+                    load.put(PAYLOAD, PUTS_IN_FLIGHT, REPORT_EVERY, objectCount - stored);
+            if (burst.count() == 0) {
+                throw server.process().failure("accepts no objects: " + burst.errors());
+            }
+            stored += burst.count();
+            progress.accept(String.format(Locale.ROOT, "%,d objects stored", stored));
+        }
+    }
+
+    private double median(String label, int rounds, boolean deletesState)
+            throws IOException, InterruptedException {
+        double[] seconds = new double[rounds];
+        for (int round = 0; round < rounds; round++) {
+            seconds[round] = restart(deletesState);
+            progress.accept(String.format(Locale.ROOT, "%s: %.1f s", label, seconds[round]));
+        }
+        return Median.of(seconds);
+    }
+
+    /** Writes just before the kill, so that every round finds a tail and an open transaction. */
+    private double restart(boolean deletesState) throws IOException, InterruptedException {
+        var _ = load.put(PAYLOAD, 1, Duration.ZERO, 1);
+        server.process().close();
+        if (deletesState) {
+            checkout.deleteState(directory);
+        }
+        long startNs = System.nanoTime();
+        server = checkout.start(Layout.ONE_PROCESS, directory);
+        load = load.movedTo(server.endpoint());
+        while (true) {
+            S3Load.Burst get = load.get(PAYLOAD, PAYLOAD.sizeBytes(), 1, Duration.ZERO);
+            long elapsedNs = System.nanoTime() - startNs;
+            if (get.count() > 0) {
+                return elapsedNs / 1e9;
+            }
+            if (elapsedNs > GET_TIMEOUT.toNanos()) {
+                throw server.process().failure("serves no GET: " + get.errors());
+            }
+            Thread.sleep(GET_BACKOFF);
+        }
+    }
+
+    @Override
+    public void close() {
+        server.process().close();
+    }
+}

@@ -1,0 +1,54 @@
+package io.cyxcloud.perf.compare;
+
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The seconds from launching a killed cluster to its first successful GET.
+ *
+ * @param empty with one object
+ * @param loaded with all objects
+ * @param withoutState with all objects, after the state stores were deleted
+ */
+record RestartTimes(String name, double empty, double loaded, double withoutState) {
+    private static final double RESTART_RATIO_MAX = 1.5;
+    private static final double RECOVERY_SPEEDUP_MIN = 3;
+
+    /** Returns a Markdown table of these times and the baseline's, followed by the targets. */
+    String report(long objectCount, @Nullable RestartTimes baseline) {
+        StringBuilder text =
+                new StringBuilder(
+                        String.format(Locale.ROOT,
+                                "| first GET after kill -9 | empty | %,d objects | without local"
+                                        + " state |\n| --- | --- | --- | --- |\n",
+                                objectCount));
+        for (RestartTimes row : baseline == null ? List.of(this) : List.of(this, baseline)) {
+            text.append(
+                    String.format(Locale.ROOT,
+                            "| %s | %.1f s | %.1f s | %.1f s |\n",
+                            row.name, row.empty, row.loaded, row.withoutState));
+        }
+        double ratio = loaded / empty;
+        text.append(
+                String.format(Locale.ROOT,
+                        "\nA restart takes %.2f times as long as when empty (target: at most %.1f,"
+                                + " %s).\n",
+                        ratio, RESTART_RATIO_MAX, verdict(ratio <= RESTART_RATIO_MAX)));
+        if (baseline != null) {
+            double speedup = baseline.withoutState / withoutState;
+            text.append(
+                    String.format(Locale.ROOT,
+                            "Recovery without local state is %.2f times as fast as the baseline"
+                                    + " (target: at least %.0f, %s).\n",
+                            speedup,
+                            RECOVERY_SPEEDUP_MIN,
+                            verdict(speedup >= RECOVERY_SPEEDUP_MIN)));
+        }
+        return text.toString();
+    }
+
+    private static String verdict(boolean isMet) {
+        return isMet ? "met" : "missed";
+    }
+}
