@@ -16,7 +16,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "restart",
         mixinStandardHelpOptions = true,
-        description = "Measure the time from kill -9 to the first GET, with and without local state.",
+        description =
+                "Measure the time from kill -9 to the first GET, with and without local state.",
         footer = {
             "Starts a development cluster in a temporary directory and fills it through S3. The"
                     + " default run takes up to an hour per checkout, and 20 GB of disk space.",

@@ -19,26 +19,35 @@ record RestartTimes(String name, double empty, double loaded, double withoutStat
     String report(long objectCount, @Nullable RestartTimes baseline) {
         StringBuilder text =
                 new StringBuilder(
-                        String.format(Locale.ROOT,
+                        String.format(
+                                Locale.ROOT,
                                 "| first GET after kill -9 | empty | %,d objects | without local"
                                         + " state |\n| --- | --- | --- | --- |\n",
                                 objectCount));
         for (RestartTimes row : baseline == null ? List.of(this) : List.of(this, baseline)) {
             text.append(
-                    String.format(Locale.ROOT,
+                    String.format(
+                            Locale.ROOT,
                             "| %s | %.1f s | %.1f s | %.1f s |\n",
-                            row.name, row.empty, row.loaded, row.withoutState));
+                            row.name,
+                            row.empty,
+                            row.loaded,
+                            row.withoutState));
         }
         double ratio = loaded / empty;
         text.append(
-                String.format(Locale.ROOT,
+                String.format(
+                        Locale.ROOT,
                         "\nA restart takes %.2f times as long as when empty (target: at most %.1f,"
                                 + " %s).\n",
-                        ratio, RESTART_RATIO_MAX, verdict(ratio <= RESTART_RATIO_MAX)));
+                        ratio,
+                        RESTART_RATIO_MAX,
+                        verdict(ratio <= RESTART_RATIO_MAX)));
         if (baseline != null) {
             double speedup = baseline.withoutState / withoutState;
             text.append(
-                    String.format(Locale.ROOT,
+                    String.format(
+                            Locale.ROOT,
                             "Recovery without local state is %.2f times as fast as the baseline"
                                     + " (target: at least %.0f, %s).\n",
                             speedup,

@@ -28,6 +28,9 @@ final class DurableStore {
     /** Longer than any transaction. */
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(15);
 
+    /** Covers the flush of the write buffers. */
+    private static final long FREE_BYTES_MIN = 8L << 20;
+
     private static final Duration READERS_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Logger LOG = LoggerFactory.getLogger(DurableStore.class);
@@ -107,6 +110,11 @@ final class DurableStore {
      * @return false if the store closed first, or its transaction did not commit
      */
     boolean snapshot() throws IOException, InterruptedException {
+        requireSpace(0);
+        return takeSnapshot();
+    }
+
+    private boolean takeSnapshot() throws IOException, InterruptedException {
         long number = beginSnapshot();
         Compaction compacted = compaction;
         ChangelogPosition before = store.position();
@@ -135,6 +143,7 @@ final class DurableStore {
      * @return false if the store closed first, or its transaction did not commit
      */
     boolean compact() throws IOException, InterruptedException {
+        requireSpace(store.rows().sizeBytes());
         Compaction started = new Compaction(store.position().next(), System.currentTimeMillis());
         Compaction previous = compaction;
         boolean isDone = false;
@@ -154,7 +163,7 @@ final class DurableStore {
     void close() {
         try {
             if (store.isCommitted() && isAheadOfSnapshot() && !store.rows().isDamaged()) {
-                var _ = snapshot();
+                var _ = takeSnapshot();
             }
         } catch (IOException | RuntimeException e) {
             LOG.warn("Cannot take a snapshot of {}: {}", directory.root(), e.toString());
@@ -175,6 +184,16 @@ final class DurableStore {
             }
         } catch (IOException e) {
             LOG.warn("Cannot clean up {}: {}", directory.root(), e.toString());
+        }
+    }
+
+    /** RocksDB rejects all writes after a flush has run out of space. */
+    private void requireSpace(long bytes) throws IOException {
+        long neededBytes = bytes + FREE_BYTES_MIN;
+        if (directory.root().toFile().getUsableSpace() < neededBytes) {
+            throw new IOException(
+                    "%s needs %d MiB of free disk space"
+                            .formatted(directory.root(), neededBytes >> 20));
         }
     }
 

@@ -85,9 +85,13 @@ public final class LiveStores implements AutoCloseable {
     public synchronized void start() throws IOException {
         findSlots();
         for (StoreSlot slot : slots.values()) {
-            Optional<Snapshot> snapshot = slot.directory().snapshot();
-            if (snapshot.isPresent() && slot.current() == null) {
-                slot.directory().announce(snapshot.get().task(), snapshot.get().position());
+            try {
+                Optional<Snapshot> snapshot = slot.directory().snapshot();
+                if (snapshot.isPresent() && slot.current() == null) {
+                    slot.directory().announce(snapshot.get().task(), snapshot.get().position());
+                }
+            } catch (IOException e) {
+                LOG.warn("Cannot report the position of the store {}: {}", slot, e.toString());
             }
         }
         if (thread.getState() == Thread.State.NEW) {

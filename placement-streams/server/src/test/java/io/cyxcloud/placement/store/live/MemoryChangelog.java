@@ -24,6 +24,7 @@ final class MemoryChangelog implements Changelogs, CheckpointSource {
     private boolean nodesDown;
 
     /** Appends a record that counts as committed, and returns it. */
+    @SuppressWarnings("NullAway") // Kafka does not annotate that a tombstone has no value.
     synchronized ConsumerRecord<byte[], byte[]> append(String key, @Nullable String value) {
         byte[] bytes = value == null ? null : value.getBytes(UTF_8);
         var record = new ConsumerRecord<>("changelog", 0, end, key.getBytes(UTF_8), bytes);
