@@ -64,6 +64,18 @@ class ObjectRowsTest {
                 new CommandId(new UUID(0, 4)), BUCKET, "key", version, null, 0, true);
     }
 
+    @Test
+    void redactedTagsAreUnknownAndNotEmpty() {
+        RowChanges out = new RowChanges();
+        var tagged = new ObjectEvent.ObjectTagged(BUCKET, "key", VERSION, 0, Map.of(), 1);
+
+        ObjectRows.write(tagged, new RecordCoordinates(0, 0, 0, true), out);
+
+        List<RowChange> changes = new ArrayList<>();
+        out.tables().forEach(table -> table.forEach((_, change) -> changes.add(change)));
+        assertThat(changes).hasSize(1).isNotEqualTo(changes(tagged));
+    }
+
     private static ObjectEvent relocated(boolean removed) {
         var shape = new PackShape("STANDARD", List.of(), RedundancyScheme.RS_10_4, 1_000, 1);
         var body = new Packed(new StreamId(PACK), 0, 0, 1, KEY, 1, shape);
