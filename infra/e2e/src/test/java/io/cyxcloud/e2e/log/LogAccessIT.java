@@ -191,6 +191,9 @@ class LogAccessIT {
                 command(issue(PeerRole.NODE, "curious"), "events", "--topic", "object-commands");
         assertThat(Commands.output(1, events))
                 .contains(Topics.OBJECT_COMMANDS.name(), "role operator");
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(directory.resolve("broker.log")).content().contains("denied "));
     }
 
     @Test

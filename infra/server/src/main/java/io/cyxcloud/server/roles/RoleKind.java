@@ -41,8 +41,6 @@ public enum RoleKind {
     PROJECTION(5, "-Xmx256m", "-XX:MaxDirectMemorySize=64m", "-XX:ReservedCodeCacheSize=48m"),
     NOTIFICATIONS(5, "-Xmx128m", "-XX:MaxDirectMemorySize=48m", "-XX:ReservedCodeCacheSize=48m");
 
-    private static final Logger LOG = LoggerFactory.getLogger(RoleKind.class);
-
     @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
     private final List<String> javaFlags;
 
@@ -91,7 +89,9 @@ public enum RoleKind {
      * @param onFailure receives the reason if the role stops unexpectedly
      */
     public AutoCloseable start(CyxConfig config, Consumer<String> onFailure) throws Exception {
-        StartupWatch startup = new StartupWatch(config.kafka().waitMax(), LOG::info);
+        // Not a static field: commands load this class before they choose the log destination.
+        Logger log = LoggerFactory.getLogger(RoleKind.class);
+        StartupWatch startup = new StartupWatch(config.kafka().waitMax(), log::info);
         if (this == BROKER) {
             try (var _ = startup.reportRecovery(command())) {
                 return BrokerServer.start(config.broker(), config.tls().files());
