@@ -67,14 +67,17 @@ public final class LogPermissions {
 
     private static Grants define(PeerRole role) {
         return switch (role) {
+            // A node reads heartbeats to detect another process that uses its id.
             case NODE ->
-                    client().read(Topics.NODE_COMMANDS)
+                    client().read(Topics.NODE_COMMANDS, Topics.HEARTBEATS)
                             .write(Topics.HEARTBEATS, Topics.SHARD_EVENTS)
                             .add(GROUP, Scope.OWN, "cyx-node-", READ)
                             .any(CLUSTER, IDEMPOTENT_WRITE);
             case GATEWAY ->
                     client().read(Topics.CLUSTER_MAP, Topics.LOG_INTEGRITY, Topics.ACCESS_LOG)
                             .read(Topics.BUCKET_EVENTS, Topics.IDENTITY_EVENTS)
+                            // A read as of a log position looks up that command's timestamp.
+                            .read(Topics.OBJECT_COMMANDS)
                             .write(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS)
                             .write(Topics.IDENTITY_COMMANDS, Topics.MEMBERSHIP_COMMANDS)
                             .write(Topics.PLACEMENTS, Topics.SHARD_EVENTS, Topics.ACCESS_LOG)

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 /** States the limits that a change to the table must keep, independently of the table. */
 class LogPermissionsTest {
     @Test
-    void aNodeOnlyReportsOnItselfAndReadsItsCommands() {
+    void aNodeWritesNoCommandAndReadsNoObjectOrUser() {
         assertThat(topics(PeerRole.NODE, AclOperation.WRITE))
                 .containsExactlyInAnyOrder(Topics.HEARTBEATS, Topics.SHARD_EVENTS);
         assertThat(topics(PeerRole.NODE, AclOperation.READ))
-                .containsExactlyInAnyOrder(Topics.NODE_COMMANDS, Topics.SCHEMAS);
+                .containsExactlyInAnyOrder(Topics.NODE_COMMANDS, Topics.HEARTBEATS, Topics.SCHEMAS);
     }
 
     @Test
