@@ -54,6 +54,7 @@ final class MetadataCluster implements AutoCloseable {
         ConfigLoader loader = new ConfigLoader();
         loader.set("dev.dataDir", directory.toString(), "bench");
         loader.set("dev.processes", "true", "bench");
+        loader.set("log.checkpoints", "false", "bench"); // There are no nodes to store them.
         for (String port :
                 List.of(
                         "broker.port",

@@ -78,6 +78,7 @@ public final class BenchCluster implements AutoCloseable {
                         "dev.nodePort")) {
             loader.set(port, "0", ORIGIN);
         }
+        loader.set("log.checkpoints", "false", ORIGIN); // The benchmarks count chunks and shards.
         settings.forEach((key, value) -> loader.set(key, value, ORIGIN));
         DevCluster cluster = DevCluster.prepare(loader, report);
         try {

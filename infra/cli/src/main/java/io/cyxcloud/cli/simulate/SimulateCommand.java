@@ -10,6 +10,7 @@ import io.cyxcloud.simulator.Simulation;
 import io.cyxcloud.simulator.SimulationOutcome;
 import io.cyxcloud.simulator.SimulationPlan;
 import io.cyxcloud.simulator.SimulationReport;
+import io.cyxcloud.simulator.checkpoint.CheckpointSimulation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Spec;
                         + " same options.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class SimulateCommand implements Callable<Integer> {
+    private static final int CHECKPOINT_OPERATIONS = 50_000;
     private static final double YEAR_MS = 365.25 * 24 * 3_600_000;
 
     @Option(
@@ -177,6 +179,8 @@ public final class SimulateCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
         SimulationReport report = new SimulationReport(run(err));
+        err.println("checkpoints: " + runCheckpointModel());
+        err.flush();
         if (plot != null) {
             Files.writeString(plot, report.svg());
         }
@@ -193,6 +197,14 @@ public final class SimulateCommand implements Callable<Integer> {
                         err.flush();
                     });
         } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new OperatorException("seed " + seed + ": " + e.getMessage(), e);
+        }
+    }
+
+    private CheckpointSimulation.Outcome runCheckpointModel() {
+        try {
+            return CheckpointSimulation.run(seed, CHECKPOINT_OPERATIONS);
+        } catch (IllegalStateException e) {
             throw new OperatorException("seed " + seed + ": " + e.getMessage(), e);
         }
     }

@@ -33,7 +33,7 @@ class SimulateCommandTest {
         assertThat(out.toString())
                 .contains("time to detection", "time to repair", "repair traffic")
                 .contains("lowest redundancy", "Markov chain", "Monte Carlo", "digest ");
-        assertThat(err.toString()).contains("degraded chunks");
+        assertThat(err.toString()).contains("degraded chunks", "checkpoints: ");
         assertThat(Files.readString(plot)).startsWith("<svg ").endsWith("</svg>\n");
     }
 

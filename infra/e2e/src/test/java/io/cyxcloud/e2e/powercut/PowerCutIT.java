@@ -45,6 +45,9 @@ class PowerCutIT {
     private static final int FILES_BEFORE_CUT = 150;
     private static final int FIRST_BYTES = 300_000;
 
+    /** The power is cut while checkpoints are written and the log is truncated. */
+    private static final String CHECKPOINTS = "log.backupEvery=1s,log.retention=8s";
+
     @TempDir private Path directory;
     private Path data;
 
@@ -101,7 +104,7 @@ class PowerCutIT {
                 new DevProcess(
                         data,
                         directory.resolve("dev.out"),
-                        System.getProperty("settings", "dev.brokers=1").split(","));
+                        (CHECKPOINTS + "," + System.getProperty("settings", "dev.brokers=1")).split(","));
         try {
             dev.awaitReady();
             return dev;

@@ -104,23 +104,28 @@ final class CheckpointCycle {
             var _ = write(false);
         }
         maintainArchive();
-        var _ = removeObsolete(false);
+        var _ = removeObsolete(false, false);
+        truncation.sweep(verified.kept().orElse(null));
     }
 
     /** Writes a checkpoint now. */
     void checkpoint() throws IOException, InterruptedException {
         var _ = write(false);
-        var _ = removeObsolete(false);
+        var _ = removeObsolete(false, false);
     }
 
-    /** See {@link Checkpointer#purge}. */
-    List<String> purge() throws IOException, InterruptedException {
+    /**
+     * See {@link Checkpointer#purge}.
+     *
+     * @param everywhere whether to fail if uncommitted files may remain on a node
+     */
+    List<String> purge(boolean everywhere) throws IOException, InterruptedException {
         Map<TopicPartition, Long> required =
                 topics.offsets().committed(topics.changelogOf(AggregateKind.OBJECTS));
         required.putAll(write(true));
         var _ = write(true);
         steps.saveChanges(); // Records that are truncated unread would count as changes.
-        List<String> deleted = removeObsolete(true);
+        List<String> deleted = removeObsolete(true, everywhere);
         if (verified.kept().isEmpty() || !truncation.hasReached(required)) {
             throw new OperatorException(
                     "the log could not be truncated up to the new checkpoints; the log of the"
@@ -268,7 +273,7 @@ final class CheckpointCycle {
     }
 
     /** Truncates the log and deletes files, and returns the names of those. */
-    private List<String> removeObsolete(boolean purge) throws IOException, InterruptedException {
+    private List<String> removeObsolete(boolean purge, boolean everywhere) throws IOException, InterruptedException {
         KeptCheckpoints<TopicPartition> kept = verified.kept().orElse(null);
         Map<TopicPartition, Long> limits = new HashMap<>();
         topics.of(Topics.ACCESS_LOG).forEach(p -> limits.put(p, archived.getOrDefault(p, 0L)));
@@ -290,7 +295,7 @@ final class CheckpointCycle {
         List<String> deleted = List.of();
         if (isNew) {
             progress.enter(CheckpointStage.DELETE);
-            deleted = truncation.delete(kept, progress, purge);
+            deleted = truncation.delete(kept, progress, everywhere);
             if (!deleted.isEmpty()) {
                 cover(); // Otherwise a recovery would find these files lost.
             }

@@ -142,7 +142,7 @@ public final class CheckpointLeader implements Checkpointer, AutoCloseable {
 
     @Override
     public List<String> purge() throws IOException, InterruptedException {
-        List<String> deleted = cycle.purge();
+        List<String> deleted = cycle.purge(true);
         cycle.measure();
         publish("");
         return deleted;
@@ -175,7 +175,7 @@ public final class CheckpointLeader implements Checkpointer, AutoCloseable {
             return;
         }
         if (requests.wantsTruncation()) {
-            var _ = cycle.purge();
+            var _ = cycle.purge(false);
         } else {
             cycle.checkpoint();
         }

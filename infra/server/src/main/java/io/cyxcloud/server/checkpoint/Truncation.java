@@ -33,6 +33,9 @@ final class Truncation {
     /** Bounds {@link #pending}. Dropping an entry only delays {@link #purgedBeforeMs}. */
     private static final int PENDING_MAX = 1_000;
 
+    private static final long SWEEP_MS_MIN = 60_000;
+    private static final long SWEEP_MS_MAX = 60 * 60_000;
+
     private final CheckpointContext context;
     private final TruncatedTopics topics;
     private final LogIdentity identity;
@@ -43,6 +46,7 @@ final class Truncation {
 
     private Map<TopicPartition, Long> beginnings = Map.of();
     private long deletedBefore;
+    private long nextSweepNs;
     private boolean hasOrphans;
     private long purgedBeforeMs;
 
@@ -57,6 +61,7 @@ final class Truncation {
         this.identity = identity;
         this.log = log;
         this.purgedBeforeMs = purgedBeforeMs;
+        this.nextSweepNs = System.nanoTime() + sweepInterval().toNanos();
     }
 
     /**
@@ -126,6 +131,25 @@ final class Truncation {
     }
 
     /**
+     * Deletes the remains of interrupted writes, unless that was done recently. A fragment is only
+     * deleted by the second search that finds it, which an idle cluster would otherwise never make.
+     *
+     * @param kept null if there are no two verified checkpoints
+     */
+    void sweep(@Nullable KeptCheckpoints<?> kept) throws InterruptedException {
+        if (System.nanoTime() - nextSweepNs < 0) {
+            return;
+        }
+        nextSweepNs = System.nanoTime() + sweepInterval().toNanos();
+        requireSameLog();
+        try {
+            var _ = context.files().removeOrphans(kept == null ? _ -> false : new ObsoleteFiles(log, kept));
+        } catch (IOException e) {
+            LOG.info("Uncommitted backup files stay until the next search: {}", e.getMessage());
+        }
+    }
+
+    /**
      * Advances {@link #purgedBeforeMs}. Call it after both {@link #truncate} and {@link #delete}.
      *
      * @param olderMs when the older checkpoint began
@@ -148,6 +172,11 @@ final class Truncation {
 
     long purgedBeforeMs() {
         return purgedBeforeMs;
+    }
+
+    private Duration sweepInterval() {
+        return Duration.ofMillis(
+                Math.clamp(context.schedule().intervalMs(), SWEEP_MS_MIN, SWEEP_MS_MAX));
     }
 
     private void requireSameLog() throws InterruptedException {
