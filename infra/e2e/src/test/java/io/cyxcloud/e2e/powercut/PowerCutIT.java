@@ -104,7 +104,8 @@ class PowerCutIT {
                 new DevProcess(
                         data,
                         directory.resolve("dev.out"),
-                        (CHECKPOINTS + "," + System.getProperty("settings", "dev.brokers=1")).split(","));
+                        (CHECKPOINTS + "," + System.getProperty("settings", "dev.brokers=1"))
+                                .split(","));
         try {
             dev.awaitReady();
             return dev;

@@ -107,8 +107,8 @@ public final class ArchiveWriter {
                             run.archive(partition, start, ends.getOrDefault(partition, 0L)));
                 }
             }
-            archived.putAll(
-                    reader.beginningOffsets(reader.partitions(Topics.IDENTITY_EVENTS.name())));
+            reader.assign(reader.partitions(Topics.IDENTITY_EVENTS.name()));
+            archived.putAll(reader.beginningOffsets(reader.assignment()));
         }
         return archived;
     }

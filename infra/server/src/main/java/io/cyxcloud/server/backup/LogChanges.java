@@ -63,6 +63,7 @@ public final class LogChanges {
         if (grown.isEmpty()) {
             return false;
         }
+        reader.assign(grown.keySet()); // Kafka logs a warning for other partitions.
         Map<TopicPartition, Long> starts = new HashMap<>();
         for (var beginning : reader.beginningOffsets(grown.keySet()).entrySet()) {
             long start = from.getOrDefault(beginning.getKey(), 0L);

@@ -273,7 +273,8 @@ final class CheckpointCycle {
     }
 
     /** Truncates the log and deletes files, and returns the names of those. */
-    private List<String> removeObsolete(boolean purge, boolean everywhere) throws IOException, InterruptedException {
+    private List<String> removeObsolete(boolean purge, boolean everywhere)
+            throws IOException, InterruptedException {
         KeptCheckpoints<TopicPartition> kept = verified.kept().orElse(null);
         Map<TopicPartition, Long> limits = new HashMap<>();
         topics.of(Topics.ACCESS_LOG).forEach(p -> limits.put(p, archived.getOrDefault(p, 0L)));

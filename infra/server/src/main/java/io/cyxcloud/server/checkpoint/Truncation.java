@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -143,7 +144,10 @@ final class Truncation {
         nextSweepNs = System.nanoTime() + sweepInterval().toNanos();
         requireSameLog();
         try {
-            var _ = context.files().removeOrphans(kept == null ? _ -> false : new ObsoleteFiles(log, kept));
+            var _ =
+                    context.files()
+                            .removeOrphans(
+                                    kept == null ? _ -> false : new ObsoleteFiles(log, kept));
         } catch (IOException e) {
             LOG.info("Uncommitted backup files stay until the next search: {}", e.getMessage());
         }

@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 /**
  * Runs checkpoint leaders that crash, pause and wake up again, while clients write and checkpoints
  * are damaged. After every operation it checks that a store can be restored, that nothing was
- * truncated unarchived, and that a recovery from the files reaches the recovery point with the state
- * of a full replay. Finally the backup must shrink to two checkpoints and stay unchanged.
+ * truncated unarchived, and that a recovery from the files reaches the recovery point with the
+ * state of a full replay. Finally the backup must shrink to two checkpoints and stay unchanged.
  * Deterministic.
  */
 public final class CheckpointSimulation {
@@ -113,7 +113,8 @@ public final class CheckpointSimulation {
         checkpoints.addAll(cluster.checkpointManifests.keySet());
         Optional<String> violation = cluster.violation();
         if (violation.isPresent()) {
-            throw new IllegalStateException("checkpoints at " + cluster.nowMs + " ms: " + violation.get());
+            throw new IllegalStateException(
+                    "checkpoints at " + cluster.nowMs + " ms: " + violation.get());
         }
     }
 }

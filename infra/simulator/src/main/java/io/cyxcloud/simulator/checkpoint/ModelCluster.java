@@ -31,7 +31,8 @@ final class ModelCluster {
     record Checkpoint(long number, long createdMs, long state, int cut, int start, int end) {
         KeptCheckpoints.Coverage<Partition> coverage() {
             return new KeptCheckpoints.Coverage<>(
-                    number, Map.of(Partition.COMMANDS, (long) start, Partition.CHANGELOG, (long) cut));
+                    number,
+                    Map.of(Partition.COMMANDS, (long) start, Partition.CHANGELOG, (long) cut));
         }
     }
 

@@ -67,7 +67,8 @@ final class ModelLeader {
                         verified.isEmpty() ? 0 : verified.getFirst().createdMs(),
                         verified.size() < 2 ? 0 : verified.getLast().createdMs());
         boolean damaged = !cluster.newestTwo().stream().allMatch(cluster::isIntact);
-        if (schedule.due(true, damaged, times, new CheckpointSchedule.Growth(0, 0, 0)).isPresent()) {
+        if (schedule.due(true, damaged, times, new CheckpointSchedule.Growth(0, 0, 0))
+                .isPresent()) {
             Stream.of(CheckpointStage.values()).forEach(this::enqueue);
             return;
         }
@@ -91,7 +92,9 @@ final class ModelLeader {
             case FILES -> operations.add(this::writeFiles);
             case VERIFY -> operations.add(() -> require(cluster.checkpointData.contains(lastStep)));
             case MANIFEST ->
-                    operations.add(() -> cluster.checkpointManifests.put(lastStep, Objects.requireNonNull(written)));
+                    operations.add(() ->
+                            cluster.checkpointManifests.put(
+                                    lastStep, Objects.requireNonNull(written)));
             case COVER -> {
                 enqueueStep();
                 operations.add(this::verify);
@@ -115,7 +118,8 @@ final class ModelLeader {
     private void verify() {
         verified =
                 cluster.checkpointManifests.descendingMap().values().stream()
-                        .filter(one -> defect == Defect.TRUSTS_MANIFESTS || cluster.isIntact(one.number()))
+                        .filter(one ->
+                                defect == Defect.TRUSTS_MANIFESTS || cluster.isIntact(one.number()))
                         .limit(2)
                         .toList();
     }
@@ -135,7 +139,9 @@ final class ModelLeader {
             }
         });
         operations.add(() ->
-                require(cluster.stepManifests.putIfAbsent(lastStep + 1, new Step(stepEnd, end[0])) == null));
+                require(
+                        cluster.stepManifests.putIfAbsent(lastStep + 1, new Step(stepEnd, end[0]))
+                                == null));
         operations.add(() -> {
             if (require(lastStep == 0 || cluster.stepManifests.containsKey(lastStep))) {
                 lastStep++;
@@ -148,7 +154,8 @@ final class ModelLeader {
     }
 
     private void writeFiles() {
-        Checkpoint base = verified.isEmpty() ? new Checkpoint(0, 0, 0, 0, 0, 0) : verified.getFirst();
+        Checkpoint base =
+                verified.isEmpty() ? new Checkpoint(0, 0, 0, 0, 0, 0) : verified.getFirst();
         if (require(
                 (verified.isEmpty() || cluster.isIntact(base.number()))
                         && cluster.changelogBegin <= base.cut()

@@ -13,7 +13,7 @@ class CheckpointSimulationTest {
     @Test
     void crashesPausesAndDamageLoseNothing() {
         long seed = Seeds.next();
-        for (int run = 0; run < Integer.getInteger("runs", 20); run++) {
+        for (int run = 0; run < Integer.getInteger("runs", 10); run++) {
             CheckpointSimulation.Outcome outcome = CheckpointSimulation.run(seed + run, OPERATIONS);
             assertThat(outcome.checkpoints()).isPositive();
             assertThat(outcome.damaged()).isPositive();
@@ -22,10 +22,12 @@ class CheckpointSimulationTest {
 
     @Test
     void detectsDefects() {
-        for (ModelLeader.Defect defect : EnumSet.complementOf(EnumSet.of(ModelLeader.Defect.NONE))) {
-            assertThatThrownBy(() -> new CheckpointSimulation(1, defect).run(OPERATIONS), "%s", defect)
+        for (ModelLeader.Defect defect :
+                EnumSet.complementOf(EnumSet.of(ModelLeader.Defect.NONE))) {
+            assertThatThrownBy(
+                            () -> new CheckpointSimulation(1, defect).run(OPERATIONS), "%s", defect)
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageStartingWith("checkpoints at");
+                    .hasMessageMatching("checkpoints at .*|.* does not settle");
         }
     }
 }

@@ -22,28 +22,33 @@ class CheckpointScheduleTest {
     @Test
     void continuesUntilTheOlderCheckpointHasClosedTheSegmentOfTheLastChange() {
         assertThat(due(new Times(109_999, 100_500, 100_000, 90_000), NO_GROWTH)).isEmpty();
-        assertThat(due(new Times(110_000, 100_500, 100_000, 90_000), NO_GROWTH)).contains(Reason.AGE);
-        assertThat(due(new Times(130_000, 109_000, 120_000, 110_000), NO_GROWTH)).contains(Reason.AGE);
+        assertThat(due(new Times(110_000, 100_500, 100_000, 90_000), NO_GROWTH))
+                .contains(Reason.AGE);
+        assertThat(due(new Times(130_000, 109_000, 120_000, 110_000), NO_GROWTH))
+                .contains(Reason.AGE);
         assertThat(due(IDLE, NO_GROWTH)).isEmpty();
     }
 
     @Test
     void aCheckpointFromAWrongClockDoesNotSuspendTheSchedule() {
-        assertThat(due(new Times(200_000, 190_000, 9_010_000, 9_000_000), NO_GROWTH)).contains(Reason.AGE);
+        assertThat(due(new Times(200_000, 190_000, 9_010_000, 9_000_000), NO_GROWTH))
+                .contains(Reason.AGE);
     }
 
     @Test
     void theGrowthThatACheckpointCausesDoesNotCauseAnother() {
         Growth quarter = new Growth(1 << 20, 0, 0);
         assertThat(due(IDLE, quarter)).isEmpty();
-        assertThat(due(new Times(121_000, 120_500, 120_000, 110_000), quarter)).contains(Reason.LOG_GROWTH);
+        assertThat(due(new Times(121_000, 120_500, 120_000, 110_000), quarter))
+                .contains(Reason.LOG_GROWTH);
         assertThat(due(IDLE, new Growth(64 << 20, 0, 0))).contains(Reason.LOG_GROWTH);
     }
 
     @Test
     void aChangelogMayGrowAsLongAsTheCheckpoint() {
         assertThat(due(IDLE, new Growth(0, 2_000_000, 3_000_000))).isEmpty();
-        assertThat(due(IDLE, new Growth(0, 3_000_000, 3_000_000))).contains(Reason.CHANGELOG_GROWTH);
+        assertThat(due(IDLE, new Growth(0, 3_000_000, 3_000_000)))
+                .contains(Reason.CHANGELOG_GROWTH);
     }
 
     @Test
