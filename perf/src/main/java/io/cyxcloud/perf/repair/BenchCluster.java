@@ -15,7 +15,6 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.perf.s3.StoredObjects;
 import io.cyxcloud.placement.api.Metadata;
-import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;

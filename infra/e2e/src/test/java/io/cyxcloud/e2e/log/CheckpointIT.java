@@ -6,17 +6,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.log.LogReader;
+import io.cyxcloud.events.log.StateRow;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.checkpoint.core.CheckpointStage;
+import io.cyxcloud.placement.integrity.DerivedTopics;
+import io.cyxcloud.placement.server.PlacementService;
 import io.cyxcloud.server.backup.CausalEndOffsets;
 import io.cyxcloud.server.backup.LogBackup;
+import io.cyxcloud.server.backup.LogExport;
 import io.cyxcloud.server.backup.LogIdentity;
 import io.cyxcloud.server.backup.ManifestChain;
 import io.cyxcloud.server.backup.Offsets;
 import io.cyxcloud.server.backup.core.BackupFile;
 import io.cyxcloud.server.backup.core.CheckpointManifest;
+import io.cyxcloud.server.backup.core.StoreImage;
 import io.cyxcloud.server.checkpoint.CheckpointContext;
 import io.cyxcloud.server.checkpoint.CheckpointLeader;
 import io.cyxcloud.server.checkpoint.CheckpointLoop;
@@ -32,10 +39,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -108,9 +118,10 @@ class CheckpointIT {
     private void stopsAtEveryStage() throws Exception {
         for (CheckpointStage stage : CheckpointStage.values()) {
             change(stage.name());
-            if (stage == CheckpointStage.TRUNCATE) {
+            if (stage == CheckpointStage.DELETE) {
                 assertThat(logStart(Topics.OBJECT_COMMANDS)).isZero();
                 assertReplayMatchesLiveState("from-origin");
+                assertImagesMatchChangelogs();
             }
             try (CheckpointLeader leader = leader(at -> crashIf(at == stage))) {
                 assertThatThrownBy(leader::checkpoint).as("%s", stage).isInstanceOf(Crash.class);
@@ -231,6 +242,39 @@ class CheckpointIT {
             steps.scan(after, steps.lastConsistent(), (_, _) -> {});
         } else {
             assertThat(logStart(Topics.OBJECT_COMMANDS)).isZero();
+        }
+    }
+
+    /** Compares a checkpoint that was merged from an earlier one with the complete changelogs. */
+    private void assertImagesMatchChangelogs() throws IOException {
+        assertThat(backup.checkpoints()).hasSizeGreaterThan(1);
+        try (LogReader reader = LogExport.reader(context.kafka())) {
+            for (StoreImage image : backup.checkpoint(backup.checkpoints().getFirst()).stores()) {
+                if (!image.store().equals("objects") && !image.store().equals("chunks")) {
+                    continue;
+                }
+                String topic =
+                        DerivedTopics.changelog(PlacementService.applicationId(), image.store());
+                TopicPartition changelog = new TopicPartition(topic, image.partition());
+                Map<byte[], StateRow> expected = new TreeMap<>(Arrays::compareUnsigned);
+                reader.seek(Map.of(changelog, 0L));
+                reader.readTo(
+                        Map.of(changelog, image.changelogOffset()),
+                        record ->
+                                expected.compute(
+                                        record.key(),
+                                        (key, _) ->
+                                                record.value() == null
+                                                        ? null
+                                                        : new StateRow(
+                                                                Bytes.copyOf(key),
+                                                                Bytes.copyOf(record.value()))));
+                List<StateRow> rows = new ArrayList<>();
+                for (BackupFile file : image.files()) {
+                    backup.read(file, LogBackup.ROWS, rows::add);
+                }
+                assertThat(rows).as("%s", changelog).containsExactlyElementsOf(expected.values());
+            }
         }
     }
 
