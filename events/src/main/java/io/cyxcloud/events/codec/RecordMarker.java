@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -47,6 +48,12 @@ public final class RecordMarker {
     /** Adds the marker of this value to the headers, replacing any previous marker. */
     public static void add(Headers headers, String topic, byte[] value) {
         headers.remove(HEADER).add(HEADER, checksum(topic, value));
+    }
+
+    /** Returns whether a record has the marker of its value. */
+    public static boolean isPresent(ConsumerRecord<byte[], byte[]> record) {
+        return record.value() != null
+                && isPresent(record.headers(), record.topic(), record.value());
     }
 
     /** Returns whether the last {@value #HEADER} header is the marker of this value. */

@@ -1,23 +1,26 @@
 package io.cyxcloud.cli.dev;
 
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.warmup.KernelWarmup;
 import io.cyxcloud.placement.projection.LocalPostgres;
 import io.cyxcloud.server.backup.BackupStore;
 import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.clusterfiles.OfflineDisks;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.process.ChildProcess;
+import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.server.process.OrphanProcesses;
 import io.cyxcloud.server.process.StartupWatch;
 import io.cyxcloud.server.process.Supervisor;
 import io.cyxcloud.server.roles.RoleKind;
-import io.cyxcloud.tools.archive.LogImport;
 import io.cyxcloud.tools.reconcile.LogReconciliation;
+import io.cyxcloud.tools.restore.NodeBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -139,16 +142,16 @@ public final class DevCluster implements AutoCloseable {
                 : "in the database of projection.jdbcUrl";
     }
 
-    /**
-     * Starts new brokers and imports an exported log into them. Call {@link #start} afterwards.
-     *
-     * @param reports called after each step
-     * @return the manifest of the last step
-     */
-    public StepManifest importLog(BackupStore archive, Consumer<LogImport.Progress> reports)
-            throws Exception {
-        startBrokers();
-        return new LogImport(config.kafka(), archive, reports).run();
+    /** Returns the parent of the nodes' data directories. */
+    public Path nodesDirectory() {
+        return directory.nodes();
+    }
+
+    /** Deletes the state stores, which a restored log makes invalid. No role may have started. */
+    public void discardState() throws IOException {
+        if (Files.exists(directory.state())) {
+            DirectoryTree.delete(directory.state());
+        }
     }
 
     /** Starts all roles and returns once objects can be written. */
@@ -166,12 +169,16 @@ public final class DevCluster implements AutoCloseable {
             startBrokers();
         }
         try (BrokerLink broker = new BrokerLink(config.kafka(), startup)) {
+            if (broker.partitionCounts().getOrDefault(Topics.CLUSTER_MAP, 0) == 0) {
+                requireNoBackup();
+            }
             broker.createTopics();
         }
-        try (LogReconciliation reconciliation = new LogReconciliation(config.kafka(), report)) {
+        try (LogReconciliation reconciliation = new LogReconciliation(config.kafka(), report);
+                NodeBackup backup = NodeBackup.ofDisks(config, List.of(nodesDirectory()), report)) {
             if (reconciliation.state().reconciling()) {
                 // The CLI cannot finish the reconciliation while the cluster is down.
-                reconciliation.run();
+                reconciliation.run(backup);
             }
         }
         // Start metadata first, so that nodes start while it waits for its partitions.
@@ -196,7 +203,25 @@ public final class DevCluster implements AutoCloseable {
         Readiness.await(config, readinessClass().scheme().writeQuorum(), startup);
     }
 
-    private void startBrokers() throws Exception {
+    /** An empty log would treat all shards as garbage. */
+    private void requireNoBackup() throws IOException {
+        if (!Files.isDirectory(nodesDirectory())
+                || OfflineDisks.findDisks(nodesDirectory(), report).isEmpty()) {
+            return;
+        }
+        try (NodeBackup backup = NodeBackup.ofDisks(config, List.of(nodesDirectory()), report)) {
+            if (backup.exists()) {
+                throw new OperatorException(
+                        ("the brokers have no log, but the nodes hold the backup of one. Run"
+                                        + " 'cyxcloud log recover --data %s', or delete %s to discard"
+                                        + " all objects")
+                                .formatted(directory.root(), nodesDirectory()));
+            }
+        }
+    }
+
+    /** Starts only the brokers and creates no topics, so that a log can be restored into them. */
+    public void startBrokers() throws Exception {
         for (String broker : names(RoleKind.BROKER)) {
             start(broker);
         }

@@ -154,12 +154,22 @@ public final class DevDirectory implements AutoCloseable {
         return root.resolve("cluster-id");
     }
 
+    /** Returns the parent of the nodes' directories. */
+    Path nodes() {
+        return root.resolve("nodes");
+    }
+
+    /** Returns the parent of all state directories. */
+    Path state() {
+        return root.resolve("state");
+    }
+
     public Path node(String name) {
-        return root.resolve("nodes").resolve(name);
+        return nodes().resolve(name);
     }
 
     public Path state(String role) {
-        return root.resolve("state").resolve(role);
+        return state().resolve(role);
     }
 
     /** Returns the directory of the local PostgreSQL server. */

@@ -3,6 +3,7 @@ package io.cyxcloud.cli.dev;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.Yaml;
 import io.cyxcloud.server.error.OperatorException;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -71,6 +73,21 @@ public record DevPorts(
     /** Returns the comma-separated addresses of all query servers. */
     public String queryServers() {
         return addresses(placements);
+    }
+
+    /** Changes settings so that a start has exactly these roles and ports. */
+    public void keepIn(ConfigLoader settings) {
+        Map.of(
+                        "dev.gateways", gateways.size(),
+                        "dev.brokers", brokers.size(),
+                        "dev.placements", placements.size(),
+                        "dev.nodes", nodes.size(),
+                        "gateway.port", gateway(),
+                        "broker.port", broker(),
+                        "broker.controllerPort", controllers.getFirst(),
+                        "placement.port", placements.getFirst(),
+                        "console.port", console)
+                .forEach((key, value) -> settings.set(key, String.valueOf(value), FILE));
     }
 
     /** Returns the ports saved by the last start in a directory, or empty if there was none. */

@@ -11,24 +11,29 @@ import io.cyxcloud.placement.replay.Replay;
 import io.cyxcloud.placement.replay.ReplayEnd;
 import io.cyxcloud.placement.replay.ReplayStart;
 import io.cyxcloud.server.backup.BackupStore;
-import io.cyxcloud.server.backup.DirectoryBackupStore;
-import io.cyxcloud.server.backup.LogExport;
+import io.cyxcloud.server.backup.LogBackup;
+import io.cyxcloud.server.backup.core.LogId;
 import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.checkpoint.CheckpointClient;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.PlacementSection;
+import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.tools.archive.ExportSession;
+import io.cyxcloud.tools.restore.LogRestore;
+import io.cyxcloud.tools.restore.NodeBackup;
 import io.cyxcloud.tools.salvage.DirectoryTarget;
 import io.cyxcloud.tools.salvage.Salvage;
 import io.cyxcloud.tools.salvage.Salvage.Selection;
 import io.cyxcloud.tools.transfer.S3Bucket;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,12 +42,14 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Writes objects through S3, exports the log, destroys the brokers and all state stores, and
- * recovers the cluster from the export and the nodes' shards. Blocking; not thread-safe.
+ * Writes objects through S3, truncates the log, destroys the brokers and all state stores, and
+ * recovers the cluster from the nodes' disks or from an export. Blocking; not thread-safe.
  */
 public final class DisasterDrill {
     private static final String BUCKET = "drill";
     private static final int LATE_OBJECTS = 3;
+    private static final Duration BACKUP_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration BACKUP_POLL = Duration.ofMillis(500);
 
     /** Files that survive the disaster: shards, keys, certificates and ports. */
     private static final List<String> SURVIVING_FILES =
@@ -59,7 +66,8 @@ public final class DisasterDrill {
     private final ConfigLoader settings;
     private final Path data;
     private final Path scratch;
-    private final BackupStore archive;
+    private final BackupStore export;
+    private final boolean fromExport;
     private final int objectCount;
     private final Consumer<String> progress;
 
@@ -68,33 +76,37 @@ public final class DisasterDrill {
      *
      * @param settings the cluster's configuration
      * @param scratch a new directory
+     * @param export receives an export of the log
+     * @param fromExport whether to recover from that export instead of the nodes' backup
      * @param objectCount objects to write before the disaster
      * @param progress receives progress messages, one line at a time
      */
     public DisasterDrill(
             ConfigLoader settings,
             Path scratch,
-            BackupStore archive,
+            BackupStore export,
+            boolean fromExport,
             int objectCount,
             Consumer<String> progress) {
         this.data = scratch.resolve("data");
-        // The packer would change the metadata between the export and the comparison.
+        // The second half of the objects must stay in the log, after the last checkpoint.
         this.settings =
                 settings.copy()
                         .set("dev.dataDir", data.toString(), "drill")
-                        .set("ingest.packAfter", "1d", "drill");
+                        .set("ingest.packAfter", "1d", "drill")
+                        .set("log.checkpoints", "true", "drill")
+                        .set("log.checkpointEvery", "1d", "drill")
+                        .set("log.backupEvery", "2s", "drill");
         this.scratch = scratch;
-        this.archive = archive;
+        this.export = export;
+        this.fromExport = fromExport;
         this.objectCount = objectCount;
         this.progress = progress;
     }
 
-    /** The cluster's contents before the disaster. */
+    /** The cluster's contents before the disaster. The digests are those at {@code end}. */
     private record Baseline(
-            DrillObjects objects,
-            DrillObjects late,
-            StepManifest exported,
-            List<PartitionDigest> digests) {}
+            DrillObjects objects, DrillObjects late, ReplayEnd end, List<PartitionDigest> digests) {}
 
     /** Runs the drill. */
     public DrillReport run() throws Exception {
@@ -108,63 +120,96 @@ public final class DisasterDrill {
             disasterMs = System.currentTimeMillis();
         }
         destroy();
-        DrillReport.Salvaged salvaged = salvage(before);
         progress.accept(
                 "destroyed the brokers and state stores; kept: "
                         + String.join(", ", SURVIVING_FILES));
+        DrillReport.Salvaged salvaged = salvage(before.objects());
+        return recover(before, salvaged, disasterMs);
+    }
+
+    private DrillReport recover(Baseline before, DrillReport.Salvaged salvaged, long disasterMs)
+            throws Exception {
         long recoveryStartNs = System.nanoTime();
         try (DevCluster cluster = DevCluster.prepare(settings, progress);
                 S3Bucket bucket = bucket(cluster)) {
-            StepManifest last = cluster.importLog(archive, _ -> {});
-            final long importedMs = sinceMs(recoveryStartNs);
-            progress.accept(
-                    "imported %,d records in %d ms".formatted(last.recordsSoFar(), importedMs));
-            List<PartitionDigest> digests = replay(cluster, new ReplayEnd.Now(), "after");
+            CyxConfig config = cluster.operatorConfig().load();
+            cluster.startBrokers();
+            LogRestore.Result restored;
+            long restoredMs;
+            List<PartitionDigest> digests;
+            try (NodeBackup disks =
+                    NodeBackup.ofDisks(config, List.of(cluster.nodesDirectory()), progress)) {
+                restored = new LogRestore(config.kafka(), progress).run(fromExport ? export : disks);
+                restoredMs = sinceMs(recoveryStartNs);
+                progress.accept("restored the log in %d ms".formatted(restoredMs));
+                digests = replay(config, disks, before.end(), "after");
+            }
             long startNs = System.nanoTime();
             cluster.start();
             var _ = bucket.get(before.objects().first());
-            final long startedMs = sinceMs(startNs);
+            long startedMs = sinceMs(startNs);
             progress.accept(
                     "all roles started after another %d ms; reading all objects"
                             .formatted(startedMs));
             List<String> lost = before.late().mismatches(bucket::get);
-            exportAgain(cluster);
             return new DrillReport(
                     before.objects().count(),
                     before.objects().bytes(),
-                    last.recordsSoFar(),
+                    restored.recordCount(),
                     before.objects().mismatches(bucket::get),
                     before.late().count(),
                     before.late().count() - lost.size(),
                     DrillReport.differences(before.digests(), digests),
                     salvaged,
-                    disasterMs - before.exported().createdMs(),
-                    importedMs,
+                    Math.max(0, disasterMs - restored.recoveryPointMs()),
+                    restoredMs,
                     startedMs);
         }
     }
 
     private Baseline write(DevCluster cluster, S3Bucket bucket) throws Exception {
+        CyxConfig config = cluster.operatorConfig().load();
+        KafkaAccess kafka = BrokerLink.access(config.kafka());
         bucket.create();
         DrillObjects objects = new DrillObjects();
-        StepManifest exported;
-        try (LogExport export = new LogExport(access(cluster), archive, _ -> {})) {
-            objects.write(bucket, "first", objectCount / 2);
-            var _ = export.run();
-            objects.write(bucket, "second", objectCount - objectCount / 2);
-            exported = export.run().orElseThrow();
+        objects.write(bucket, "first", objectCount / 2);
+        try (CheckpointClient checkpoints = new CheckpointClient(kafka)) {
+            var _ = checkpoints.request(true, BACKUP_TIMEOUT, _ -> {});
         }
-        progress.accept(
-                "wrote %d objects, exported %,d records"
-                        .formatted(objects.count(), exported.recordsSoFar()));
-        List<PartitionDigest> digests = replay(cluster, replayEndAfter(exported), "before");
+        objects.write(bucket, "second", objectCount - objectCount / 2);
+        ReplayEnd end;
+        List<PartitionDigest> digests;
+        try (NodeBackup nodes = NodeBackup.ofCluster(config);
+                ExportSession session = new ExportSession(kafka, nodes, export, _ -> {}, progress)) {
+            StepManifest exported = session.run(false).orElseThrow();
+            end = replayEndAfter(exported);
+            awaitBackup(
+                    new LogBackup(nodes, LogId.parse(exported.logId()).orElseThrow()), bucket);
+            digests = replay(config, nodes, end, "before");
+        }
+        progress.accept("wrote %d objects; the log is truncated".formatted(objects.count()));
         DrillObjects late = new DrillObjects();
         late.write(bucket, "late", LATE_OBJECTS);
-        return new Baseline(objects, late, exported, digests);
+        return new Baseline(objects, late, end, digests);
     }
 
-    /** Recovers the objects from the nodes' disks alone, as if there were no export. */
-    private DrillReport.Salvaged salvage(Baseline before) throws IOException, InterruptedException {
+    /** Waits for a step that begins after this call. Only a change causes one. */
+    private static void awaitBackup(LogBackup backup, S3Bucket bucket)
+            throws IOException, InterruptedException {
+        long sinceMs = System.currentTimeMillis();
+        long startNs = System.nanoTime();
+        while (backup.steps().lastConsistent().createdMs() <= sinceMs) {
+            if (sinceMs(startNs) > BACKUP_TIMEOUT.toMillis()) {
+                throw new OperatorException("the cluster does not back up its log; see drill.log");
+            }
+            bucket.put("marker", new byte[0]);
+            Thread.sleep(BACKUP_POLL);
+        }
+    }
+
+    /** Recovers the objects from the nodes' disks without any broker. */
+    private DrillReport.Salvaged salvage(DrillObjects written)
+            throws IOException, InterruptedException {
         Path directory = scratch.resolve("salvaged");
         KeyRing keys = FileKeyProvider.open(DevDirectory.keyFile(data));
         try (Salvage salvage =
@@ -173,25 +218,13 @@ public final class DisasterDrill {
                     salvage.run(
                             new Selection(Set.of(BUCKET), false), new DirectoryTarget(directory));
         }
-        List<String> wrong = new ArrayList<>();
-        int count = 0;
-        for (DrillObjects written : List.of(before.objects(), before.late())) {
-            count += written.count();
-            wrong.addAll(written.mismatches(key -> read(directory.resolve(BUCKET).resolve(key))));
-        }
-        return new DrillReport.Salvaged(count, wrong);
+        return new DrillReport.Salvaged(
+                written.count(),
+                written.mismatches(key -> read(directory.resolve(BUCKET).resolve(key))));
     }
 
     private static Optional<byte[]> read(Path file) throws IOException {
         return Files.exists(file) ? Optional.of(Files.readAllBytes(file)) : Optional.empty();
-    }
-
-    /** Exports the new brokers' log to a new location. */
-    private void exportAgain(DevCluster cluster) throws IOException, InterruptedException {
-        BackupStore newArchive = new DirectoryBackupStore(scratch.resolve("export-after"));
-        try (LogExport export = new LogExport(access(cluster), newArchive, _ -> {})) {
-            var _ = export.run();
-        }
     }
 
     private void destroy() throws IOException {
@@ -204,13 +237,12 @@ public final class DisasterDrill {
         }
     }
 
-    /** Replays all tables and returns their digests. The log may grow in the meantime. */
-    private List<PartitionDigest> replay(DevCluster cluster, ReplayEnd end, String name)
+    private List<PartitionDigest> replay(
+            CyxConfig config, NodeBackup backup, ReplayEnd end, String name)
             throws IOException, InterruptedException {
-        CyxConfig config = config(cluster);
         return new Replay(
                         BrokerLink.access(config.kafka()),
-                        ReplayStart.BEGINNING,
+                        new ReplayStart(backup.checkpoints(), false),
                         scratch.resolve("replayed-" + name),
                         PlacementSection.garbage(config),
                         _ -> {})
@@ -228,10 +260,6 @@ public final class DisasterDrill {
         return new ReplayEnd.AfterPositions(positions);
     }
 
-    private static CyxConfig config(DevCluster cluster) {
-        return cluster.operatorConfig().load();
-    }
-
     private static S3Bucket bucket(DevCluster cluster) {
         return new S3Bucket(
                 URI.create("http://127.0.0.1:" + cluster.ports().gateway()),
@@ -241,11 +269,7 @@ public final class DisasterDrill {
                 BUCKET);
     }
 
-    private static KafkaAccess access(DevCluster cluster) {
-        return BrokerLink.access(config(cluster).kafka());
-    }
-
-    private static long sinceMs(long recoveryStartNs) {
-        return (System.nanoTime() - recoveryStartNs) / 1_000_000;
+    private static long sinceMs(long startNs) {
+        return (System.nanoTime() - startNs) / 1_000_000;
     }
 }

@@ -1,12 +1,12 @@
 package io.cyxcloud.cli.drill;
 
-import io.cyxcloud.cli.log.LogCommand;
 import io.cyxcloud.cli.options.ConfigOptions;
+import io.cyxcloud.server.backup.BackupStore;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.json.EventJson;
-import io.cyxcloud.server.backup.BackupStore;
 import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.server.process.LogSetup;
+import io.cyxcloud.tools.archive.ArchiveLocation;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,10 +38,10 @@ public final class DrCommand {
     @Command(
             name = "drill",
             description =
-                    "On a separate cluster, write objects, export the log, destroy the brokers and"
-                            + " state stores, import the log, and verify every object.",
+                    "On a separate cluster, write objects, truncate the log, destroy the brokers and"
+                            + " state stores, recover from the nodes, and verify every object.",
             footer = {
-                "Exit code: 0 if everything that was exported is recovered, 1 otherwise.",
+                "Exit code: 0 if everything that was backed up is recovered, 1 otherwise.",
                 "Examples:",
                 "  cyxcloud dr drill",
                 "  cyxcloud dr drill --objects 2000 --export s3://backup/drill-7"
@@ -64,8 +64,8 @@ public final class DrCommand {
                             names = "--export",
                             paramLabel = "LOCATION",
                             description =
-                                    "Destination of the log export, as in 'log export'. Default: a"
-                                            + " directory next to the cluster.")
+                                    "Export the log to this empty location, and recover from there instead"
+                                            + " of from the nodes.")
                     @Nullable String exportLocation,
             @Option(names = "--json", description = "Print the result as JSON.") boolean json,
             @Mixin ConfigOptions config)
@@ -75,7 +75,7 @@ public final class DrCommand {
         LogSetup.toFile(scratch.resolve("drill.log"));
         try {
             BackupStore archive =
-                    LogCommand.archive(
+                    ArchiveLocation.open(
                             exportLocation == null
                                     ? scratch.resolve("export").toString()
                                     : exportLocation);
@@ -84,6 +84,7 @@ public final class DrCommand {
                                     settings(config),
                                     scratch,
                                     archive,
+                                    exportLocation != null,
                                     objectCount,
                                     line -> spec.commandLine().getErr().println(line))
                             .run();
@@ -117,7 +118,7 @@ public final class DrCommand {
                                 Locale.ROOT,
                                 "%s: %d objects of %,d bytes, %,d records%nrecovery point  %.1f s"
                                         + " before the disaster: %d of %d objects written since are"
-                                        + " lost%nrecovery time   %.1f s: %.1f s to import, %.1f s to"
+                                        + " lost%nrecovery time   %.1f s: %.1f s to restore, %.1f s to"
                                         + " start all roles%nsalvaged from node disks alone: %d of %d"
                                         + " objects",
                                 report.isFullyRecovered()

@@ -7,15 +7,15 @@ import java.util.List;
 /**
  * The result of a disaster recovery drill.
  *
- * @param objectCount objects written before the last export
+ * @param objectCount objects written before the last backup that the drill waited for
  * @param objectBytes their total size
- * @param recordCount log records that were imported
+ * @param recordCount log records that were restored
  * @param wrongObjects keys of objects that were not recovered intact
- * @param lateObjectCount objects written after the last export
- * @param lateRecoveredCount how many of those were recovered; expected to be 0
+ * @param lateObjectCount objects written directly before the disaster
+ * @param lateRecoveredCount how many of those were recovered
  * @param differences partitions whose rows differ from before the disaster
- * @param salvaged the result of recovery without the log or the export
- * @param recoveryPointMs time from the last export to the disaster; writes in this window are lost
+ * @param salvaged the result of recovery without brokers
+ * @param recoveryPointMs time from the last backup to the disaster; writes in this window are lost
  * @param importMs time until the new brokers had the log
  * @param startMs additional time until every role was serving and an object was read
  */
@@ -34,7 +34,7 @@ public record DrillReport(
     /**
      * The result of salvaging objects from the nodes' disks alone.
      *
-     * @param objectCount all objects written, before and after the last export
+     * @param objectCount the objects that were looked for
      * @param wrong keys of objects that were not recovered intact
      */
     public record Salvaged(int objectCount, List<String> wrong) {
@@ -49,7 +49,7 @@ public record DrillReport(
     }
 
     /**
-     * Returns whether the import restored everything exported and the salvage recovered every
+     * Returns whether everything backed up was restored and the salvage recovered every
      * object.
      */
     public boolean isFullyRecovered() {
@@ -61,10 +61,7 @@ public record DrillReport(
         return importMs + startMs;
     }
 
-    /**
-     * Returns one line per partition whose rows differ. Positions are ignored, because event
-     * offsets change when a log is imported.
-     */
+    /** Returns one line per partition whose rows differ. */
     static List<String> differences(List<PartitionDigest> before, List<PartitionDigest> after) {
         List<String> lines = new ArrayList<>();
         for (PartitionDigest one : before) {

@@ -1,12 +1,14 @@
 package io.cyxcloud.cli.log;
 
-import io.cyxcloud.server.json.EventJson;
 import io.cyxcloud.server.backup.core.StepManifest;
-import io.cyxcloud.tools.archive.LogImport;
+import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.tools.restore.LogRestore;
+import io.cyxcloud.tools.restore.RestorePlan;
 import java.time.Instant;
 import java.util.Locale;
+import picocli.CommandLine.Model.CommandSpec;
 
-/** Formats the results of log exports and imports as text or JSON. Pure. */
+/** Formats and prints the results of log exports and restores, as text or JSON. */
 final class LogReport {
     private LogReport() {}
 
@@ -25,31 +27,44 @@ final class LogReport {
                                 : "more to follow");
     }
 
-    /** Formats the progress of an import. */
-    static String progress(LogImport.Progress progress, boolean json) {
+    /** Formats the result of a recovery or an import. */
+    static String restored(LogRestore.Result result, boolean json) {
         return json
-                ? EventJson.render(progress).toString()
+                ? EventJson.render(result).toString()
                 : String.format(
                         Locale.ROOT,
-                        "%,d of %,d records, %,d per second",
-                        progress.manifest().recordsSoFar(),
-                        progress.recordTotal(),
-                        progress.recordsPerSecond());
-    }
-
-    /** Formats the result of an import. */
-    static String imported(StepManifest last) {
-        return "the log is restored to " + time(last) + "; start the other roles";
+                        "restored %,d rows and %,d records of log %s%nrecovery point: %s; later"
+                                + " changes are lost",
+                        result.rowCount(),
+                        result.recordCount(),
+                        result.log(),
+                        Instant.ofEpochMilli(result.recoveryPointMs()));
     }
 
     /** Formats the result of a successful verification. */
-    static String verified(StepManifest last) {
-        return String.format(
-                Locale.ROOT,
-                "intact: %d steps, %,d records, complete as of %s",
-                last.number(),
-                last.recordsSoFar(),
-                time(last));
+    static String verified(RestorePlan plan, boolean json) {
+        LogRestore.Result result = LogRestore.Result.of(plan);
+        return json
+                ? EventJson.render(result).toString()
+                : String.format(
+                        Locale.ROOT,
+                        "intact: %s%d steps, %,d records, complete as of %s",
+                        result.checkpoint() == 0 ? "" : "a checkpoint and ",
+                        result.stepCount(),
+                        result.recordCount(),
+                        Instant.ofEpochMilli(result.recoveryPointMs()));
+    }
+
+    /** Prints a result on standard output. */
+    static void print(CommandSpec spec, String line) {
+        spec.commandLine().getOut().println(line);
+        spec.commandLine().getOut().flush();
+    }
+
+    /** Prints a line on standard error. */
+    static void progress(CommandSpec spec, String line) {
+        spec.commandLine().getErr().println(line);
+        spec.commandLine().getErr().flush();
     }
 
     private static Instant time(StepManifest manifest) {

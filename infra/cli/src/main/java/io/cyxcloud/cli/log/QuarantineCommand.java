@@ -21,7 +21,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -204,8 +203,6 @@ public final class QuarantineCommand {
         try (RecordCursor cursor = RecordCursor.committed(kafka)) {
             var _ = cursor.open(partition);
             return Optional.ofNullable(cursor.at(offset));
-        } catch (OffsetOutOfRangeException e) {
-            return Optional.empty();
         }
     }
 

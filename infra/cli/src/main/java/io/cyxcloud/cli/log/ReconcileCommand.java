@@ -9,6 +9,7 @@ import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.tools.reconcile.LogReconciliation;
 import io.cyxcloud.tools.reconcile.LostChanges;
+import io.cyxcloud.tools.restore.NodeBackup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -30,7 +31,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "Run it when 'cyxcloud status' reports that the event log lost records. It saves the"
                     + " lost changes that it can still identify, then derives all events and state"
-                    + " again from the commands in the log. S3 requests fail with 503 during the"
+                    + " again from the commands in the log. If the log is truncated, it starts from a"
+                    + " checkpoint, and needs the key file and the nodes. S3 requests fail with 503 during the"
                     + " rebuild. No command and no shard is deleted. If it is interrupted, run it"
                     + " again.",
             "Examples:",
@@ -85,22 +87,24 @@ public final class ReconcileCommand implements Callable<Integer> {
                     "\n",
                     "Metadata matches the log again, and shard deletion has resumed.",
                     lost,
-                    "Next: run 'cyxcloud verify', direct 'cyxcloud log export' to a new location,"
+                    "Next: run 'cyxcloud verify',"
                             + " and run 'cyxcloud projection reset' if you use the projection.");
         }
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        CyxConfig.Kafka kafka = broker.awaitBroker("log").kafka();
-        try (LogReconciliation reconciliation = new LogReconciliation(kafka, this::progress)) {
+        CyxConfig config = broker.awaitBroker("log");
+        CyxConfig.Kafka kafka = config.kafka();
+        try (LogReconciliation reconciliation = new LogReconciliation(kafka, this::progress);
+                NodeBackup backup = NodeBackup.ofCluster(config)) {
             if (dryRun) {
                 PrintWriter out = spec.commandLine().getOut();
                 long count = LostChanges.find(kafka, out::println, this::progress);
                 out.flush();
                 progress("%,d lost changes found".formatted(count));
             } else {
-                Terminal.printResult(spec, json, reconcile(kafka, reconciliation));
+                Terminal.printResult(spec, json, reconcile(kafka, reconciliation, backup));
             }
             return 0;
         } catch (LogUnavailableException | KafkaException e) {
@@ -111,7 +115,7 @@ public final class ReconcileCommand implements Callable<Integer> {
         }
     }
 
-    private Result reconcile(CyxConfig.Kafka kafka, LogReconciliation reconciliation)
+    private Result reconcile(CyxConfig.Kafka kafka, LogReconciliation reconciliation, NodeBackup backup)
             throws IOException, InterruptedException {
         IntegrityState state = reconciliation.state();
         if (state.isIntact() && !force) {
@@ -127,7 +131,13 @@ public final class ReconcileCommand implements Callable<Integer> {
         Path file =
                 report != null ? report : Path.of("lost-changes-" + state.generation() + ".jsonl");
         long lostCount = saveLostChanges(kafka, file);
-        reconciliation.run();
+        try {
+            reconciliation.run(backup);
+        } catch (IOException e) {
+            throw new OperatorException(
+                    "the log is truncated, and its checkpoints cannot be read: " + e.getMessage(),
+                    e);
+        }
         reconciliation.awaitRebuild();
         return new Result(true, lostCount, lostCount == 0 ? null : file.toString());
     }

@@ -10,6 +10,7 @@ import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.PlacementSection;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.tools.restore.NodeBackup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -49,6 +50,13 @@ public final class ReplayCommand implements Callable<Integer> {
                             + " 'cyxcloud state digest --json'. Default: the end of the log.")
     private @Nullable String to;
 
+    @Option(
+            names = "--from-checkpoint",
+            description =
+                    "Start from the newest checkpoint even if the whole log is available. A"
+                            + " truncated log always does, which needs the key file and the nodes.")
+    private boolean fromCheckpoint;
+
     @Option(names = "--json", description = "Print each partition's digest as JSON.")
     private boolean json;
 
@@ -71,14 +79,17 @@ public final class ReplayCommand implements Callable<Integer> {
         CyxConfig config = broker.awaitCluster("replay");
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
+        List<PartitionDigest> digests;
+        try (NodeBackup backup = NodeBackup.ofCluster(config)) {
         Replay replay =
                 new Replay(
                         BrokerLink.access(config.kafka()),
-                        ReplayStart.BEGINNING,
+                        new ReplayStart(backup.checkpoints(), fromCheckpoint),
                         into,
                         PlacementSection.garbage(config),
                         progress -> report(err, progress));
-        List<PartitionDigest> digests = run(replay, end);
+        digests = run(replay, end);
+}
         out.print(json ? DigestReport.json(digests) + "\n" : DigestReport.table(digests));
         List<String> differences = DigestReport.differences(live, digests);
         differences.forEach(err::println);

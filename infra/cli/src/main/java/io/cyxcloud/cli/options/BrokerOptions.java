@@ -74,7 +74,17 @@ public final class BrokerOptions {
 
     /** Loads the configuration without contacting the cluster. */
     public CyxConfig load(String command) {
-        return loader(command, DevDirectory.operator(data)).load();
+        return loader(command).load();
+    }
+
+    /** Returns a loader for the same configuration. */
+    public ConfigLoader loader(String command) {
+        return loader(command, DevDirectory.operator(data));
+    }
+
+    /** Returns only the settings that the user gave, for a command that runs the cluster itself. */
+    public ConfigLoader settings() {
+        return config.loader();
     }
 
     /** Returns a configuration loader that uses the gateway's certificate. */

@@ -33,18 +33,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Recovers objects from node disks when the event log and all of its exports are lost. */
+/** Recovers objects from node disks when the event log cannot be restored. */
 @Command(
         name = "salvage",
         description = "Recover objects from node disks after the log is lost.",
         footer = {
-            "Use it when there is no export of the log, or to recover objects written after the"
-                    + " last export.",
+            "Use it when 'cyxcloud log recover' fails, or to recover objects written after the"
+                    + " recovery point.",
             "The nodes must be stopped, and all their data directories must be accessible on this"
                     + " machine. Objects are recovered with their metadata and tags. The result may"
                     + " include deleted objects and incomplete uploads. Objects up to"
                     + " ingest.inlineSizeMax that were not yet packed are recovered from the"
-                    + " newest log copy on a node (node.logCopyMax).",
+                    + " log's backup on the same disks.",
             "Examples:",
             "  cyxcloud salvage data/nodes --to restored",
             "  cyxcloud salvage /mnt/node-* --key-file master.key --to s3:// --endpoint URL",

@@ -1,4 +1,4 @@
-/** Exports the event log to a directory or bucket, and imports it into an empty cluster. */
+/** Exports the event log to a directory or bucket. */
 @NullMarked
 package io.cyxcloud.tools.archive;
 

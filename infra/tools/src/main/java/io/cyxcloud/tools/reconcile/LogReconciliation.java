@@ -1,6 +1,6 @@
 package io.cyxcloud.tools.reconcile;
 
-import static io.cyxcloud.placement.server.PlacementService.APPLICATION_ID;
+import static io.cyxcloud.placement.server.PlacementService.applicationId;
 
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.integrity.IntegrityEvent;
@@ -18,6 +18,7 @@ import io.cyxcloud.placement.integrity.CheckpointCut;
 import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.integrity.LostPlacements;
 import io.cyxcloud.placement.runtime.AggregateKind;
+import io.cyxcloud.server.backup.BackupStore;
 import io.cyxcloud.server.broker.AdminFutures;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.broker.PartitionLeaders;
@@ -25,6 +26,8 @@ import io.cyxcloud.server.broker.TopicDefinition;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.process.StartupWatch;
+import io.cyxcloud.tools.restore.LogWriter;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -47,9 +51,9 @@ import org.apache.kafka.common.TopicPartitionInfo;
 /**
  * Makes all metadata a function of the log again, after the log lost records.
  *
- * <p>It pauses the metadata instances, replaces the derived topics and changelogs with empty ones,
- * and lets the instances fold the source topics from their beginning. It deletes no source record
- * and no shard, so it can be repeated after an interruption at any step. Blocking; for one thread.
+ * <p>It pauses the metadata instances, replaces the derived topics and changelogs, and lets the
+ * instances fold the source topics again: from their beginning, or from a checkpoint if they are
+ * truncated. It deletes no source record and no shard, so it can be repeated after an interruption at any step. Blocking; for one thread.
  */
 public final class LogReconciliation implements AutoCloseable {
 
@@ -85,10 +89,15 @@ public final class LogReconciliation implements AutoCloseable {
     /**
      * Starts a new generation. The instances begin to rebuild when this returns.
      *
-     * @throws OperatorException if an instance does not pause, or another reconciliation started
+     * @param backup the cluster's backup, which is read only if the log is truncated
+     * @throws OperatorException if no checkpoint fits, an instance does not pause, or another
+     *     reconciliation started
+     * @throws IOException if the backup is needed and cannot be read now
      * @throws LogUnavailableException if the brokers do not respond or deny a request
      */
-    public void run() throws InterruptedException {
+    public void run(BackupStore backup) throws IOException, InterruptedException {
+        Set<TopicPartition> inputs = PartitionLeaders.awaitEndOffsets(admin, inputs()).keySet();
+        Optional<ReconcileBase> base = ReconcileBase.choose(kafka, backup, inputs, progress);
         long generation = state().generation() + 1;
         append(new ReconcileStarted(generation, System.currentTimeMillis()));
         await("metadata threads have not paused yet", this::memberCount);
@@ -96,9 +105,19 @@ public final class LogReconciliation implements AutoCloseable {
         if (state().generation() != generation) {
             throw new OperatorException("another 'cyxcloud log reconcile' has taken over");
         }
-        restorePlacements();
+        if (base.isEmpty() || base.get().mismatch(kafka, inputs).isPresent()) {
+            // The log may have been truncated before the instances paused.
+            base = ReconcileBase.choose(kafka, backup, inputs, progress);
+        }
+        restorePlacements(base.map(ReconcileBase::cut).orElseGet(CheckpointCut::new));
         progress.accept("replacing the derived topics");
         replaceDerivedTopics();
+        if (base.isPresent()) {
+            try (LogWriter writer = new LogWriter(kafka, admin, progress)) {
+                int replicas = partitions(Topics.PLACEMENTS).getFirst().replicas().size();
+                base.get().write(writer, DerivedTopics.names(applicationId()), replicas);
+            }
+        }
         append(new ReconcileFinished(generation, System.currentTimeMillis()));
     }
 
@@ -130,8 +149,8 @@ public final class LogReconciliation implements AutoCloseable {
     /**
      * The chunk changelog may be the last record of some placements, and is about to be deleted.
      */
-    private void restorePlacements() throws InterruptedException {
-        String changelog = DerivedTopics.changelog(APPLICATION_ID, AggregateKind.CHUNKS.store());
+    private void restorePlacements(CheckpointCut base) throws InterruptedException {
+        String changelog = DerivedTopics.changelog(applicationId(), AggregateKind.CHUNKS.store());
         if (!AdminFutures.get(admin.listTopics().names()).contains(changelog)) {
             return; // an interrupted run has already passed this step
         }
@@ -140,7 +159,7 @@ public final class LogReconciliation implements AutoCloseable {
         for (TopicPartition partition : partitions) {
             progress.accept("comparing " + partition + " with the placements");
             List<ChunkPlaced> lost =
-                    LostPlacements.find(kafka, partition, partitions.size(), new CheckpointCut());
+                    LostPlacements.find(kafka, partition, partitions.size(), base);
             if (!lost.isEmpty()) {
                 append(
                         Topics.PLACEMENTS,
@@ -153,7 +172,7 @@ public final class LogReconciliation implements AutoCloseable {
 
     private void replaceDerivedTopics() throws InterruptedException {
         Set<String> existing = AdminFutures.get(admin.listTopics().names());
-        List<String> names = DerivedTopics.names(APPLICATION_ID);
+        List<String> names = DerivedTopics.names(applicationId());
         List<String> derived = names.stream().filter(existing::contains).toList();
         AdminFutures.get(admin.deleteTopics(derived).all());
         await(
@@ -165,7 +184,7 @@ public final class LogReconciliation implements AutoCloseable {
         if (groupExists()) { // the folds ignore committed offsets, but progress is read from them
             Set<TopicPartition> sources =
                     PartitionLeaders.awaitEndOffsets(admin, sources()).keySet();
-            AdminFutures.get(admin.deleteConsumerGroupOffsets(APPLICATION_ID, sources).all());
+            AdminFutures.get(admin.deleteConsumerGroupOffsets(applicationId(), sources).all());
         }
         List<NewTopic> empty = new ArrayList<>();
         for (Topic<?> topic : Topics.ALL) {
@@ -173,7 +192,7 @@ public final class LogReconciliation implements AutoCloseable {
                 empty.add(newTopicMatchingSource(topic));
             }
         }
-        AdminFutures.get(admin.createTopics(empty).all()); // Kafka Streams creates the changelogs
+        AdminFutures.get(admin.createTopics(empty).all());
         var _ =
                 PartitionLeaders.awaitEndOffsets(
                         admin, empty.stream().map(NewTopic::name).toList());
@@ -181,19 +200,21 @@ public final class LogReconciliation implements AutoCloseable {
 
     /** The operator's configuration may differ from the one that the cluster was created with. */
     private NewTopic newTopicMatchingSource(Topic<?> derived) throws InterruptedException {
-        String source =
-                DerivedTopics.COMMANDS_BY_EVENTS
-                        .getOrDefault(derived.name(), Topics.PLACEMENTS)
-                        .name();
         List<TopicPartitionInfo> partitions =
-                AdminFutures.get(admin.describeTopics(List.of(source)).allTopicNames())
-                        .values()
-                        .iterator()
-                        .next()
-                        .partitions();
+                partitions(
+                        DerivedTopics.COMMANDS_BY_EVENTS.getOrDefault(
+                                derived.baseName(), Topics.PLACEMENTS));
         int replicas = partitions.getFirst().replicas().size();
         return new NewTopic(derived.name(), partitions.size(), (short) replicas)
                 .configs(TopicDefinition.settings(derived, replicas));
+    }
+
+    private List<TopicPartitionInfo> partitions(Topic<?> topic) throws InterruptedException {
+        return AdminFutures.get(admin.describeTopics(List.of(topic.name())).allTopicNames())
+                .values()
+                .iterator()
+                .next()
+                .partitions();
     }
 
     /** An instance that was suspended must not write its old state when it resumes. */
@@ -201,7 +222,7 @@ public final class LogReconciliation implements AutoCloseable {
         List<String> ids =
                 AdminFutures.get(admin.listTransactions().all()).stream()
                         .map(TransactionListing::transactionalId)
-                        .filter(id -> id.startsWith(APPLICATION_ID + "-"))
+                        .filter(id -> id.startsWith(applicationId() + "-"))
                         .toList();
         if (!ids.isEmpty()) {
             AdminFutures.get(admin.fenceProducers(ids).all());
@@ -210,7 +231,7 @@ public final class LogReconciliation implements AutoCloseable {
 
     private long memberCount() throws InterruptedException {
         return groupExists()
-                ? AdminFutures.get(admin.describeConsumerGroups(List.of(APPLICATION_ID)).all())
+                ? AdminFutures.get(admin.describeConsumerGroups(List.of(applicationId())).all())
                         .values()
                         .stream()
                         .mapToLong(group -> group.members().size())
@@ -221,12 +242,21 @@ public final class LogReconciliation implements AutoCloseable {
     private boolean groupExists() throws InterruptedException {
         return AdminFutures.get(admin.listGroups().all()).stream()
                 .map(GroupListing::groupId)
-                .anyMatch(APPLICATION_ID::equals);
+                .anyMatch(applicationId()::equals);
     }
 
     private Map<TopicPartition, OffsetAndMetadata> committedOffsets() throws InterruptedException {
         return AdminFutures.get(
-                admin.listConsumerGroupOffsets(APPLICATION_ID).partitionsToOffsetAndMetadata());
+                admin.listConsumerGroupOffsets(applicationId()).partitionsToOffsetAndMetadata());
+    }
+
+    /** Returns the inputs of the folds that a reconciliation keeps. */
+    private static Collection<String> inputs() {
+        return Stream.of(AggregateKind.values())
+                .filter(AggregateKind::isReplayable)
+                .flatMap(kind -> kind.inputs().stream())
+                .filter(name -> !name.equals(Topics.STREAM_EVENTS.name()))
+                .toList();
     }
 
     private static Collection<String> sources() {

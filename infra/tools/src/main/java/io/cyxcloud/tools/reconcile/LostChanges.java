@@ -19,7 +19,7 @@ public final class LostChanges {
     private LostChanges() {}
 
     /**
-     * Reads the event topics from their beginning. A change whose events were lost together with
+     * Reads the event topics that Kafka still has. A change whose events were lost together with
      * its command cannot be found.
      *
      * @param lines receives each event as a JSON line, in the format of {@code cyxcloud events}

@@ -1,109 +1,200 @@
 package io.cyxcloud.tools.salvage;
 
-import io.cyxcloud.events.bucket.BucketEvent;
-import io.cyxcloud.events.codec.RecordDecoder;
-import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.object.ObjectBody.Inline;
-import io.cyxcloud.events.object.ObjectCommand;
-import io.cyxcloud.events.object.ObjectCommand.CommitObject;
-import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.StreamOrigin;
+import io.cyxcloud.events.query.MetadataTable;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.SystemBucket;
+import io.cyxcloud.placement.bucket.BucketTables;
+import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.placement.membership.core.MembershipLimits;
+import io.cyxcloud.placement.object.StoredVersions;
+import io.cyxcloud.placement.replay.ReplayedPartition;
+import io.cyxcloud.placement.runtime.AggregateKind;
+import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
 import io.cyxcloud.server.backup.BackupStore;
-import io.cyxcloud.server.backup.ManifestChain;
-import io.cyxcloud.server.backup.core.StepManifest;
+import io.cyxcloud.server.backup.core.StoreImage;
+import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.tools.restore.RestorePlan;
+import io.cyxcloud.tools.restore.RestorePlanner;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
-import io.cyxcloud.tools.salvage.core.InlineObjectFold;
+import io.cyxcloud.tools.salvage.core.KnownVersions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Bytes;
 
 /**
- * The inline objects in a log export, whose bytes exist nowhere else. Their bytes are spilled to a
- * temporary directory that is deleted on close. One thread reads the export; afterwards the
- * instance is thread-safe.
+ * The inline objects in the log's backup, whose bytes exist nowhere else, and the erased keys. The
+ * commands after the checkpoint are folded as in a replay, in a temporary directory that is deleted
+ * on close. One thread reads the backup; afterwards the instance is thread-safe.
  */
 final class LoggedObjects implements AutoCloseable {
-    private static final RecordDecoder<BucketEvent> BUCKETS =
-            RecordDecoder.lenient(Topics.BUCKET_EVENTS);
-    private static final RecordDecoder<ObjectEvent> OBJECTS =
-            RecordDecoder.lenient(Topics.OBJECT_EVENTS);
-
-    /** Accepts a command on any partition, since only events decide which bytes are used. */
-    private static final RecordDecoder<ObjectCommand> COMMANDS =
-            RecordDecoder.lenient(Topics.OBJECT_COMMANDS, () -> 1);
-
-    private final InlineObjectFold objects = new InlineObjectFold();
+    private final List<FoundVersion> versions = new ArrayList<>();
+    private final KnownVersions known = new KnownVersions();
+    private final CloseableStack resources = new CloseableStack();
     private final Path directory;
     private final StandaloneRocksStore bytes; // Keyed by wrapped data key, which is unique.
 
     private LoggedObjects() throws IOException {
-        this.directory = Files.createTempDirectory("cyxcloud-salvage-log");
-        this.bytes = new StandaloneRocksStore(directory.resolve("bytes"));
+        Path created = Files.createTempDirectory("cyxcloud-salvage-log");
+        this.directory = created;
+        resources.add(() -> DirectoryTree.delete(created));
+        this.bytes = store("bytes", resources);
     }
 
-    /**
-     * Reads an export.
-     *
-     * @throws io.cyxcloud.server.error.OperatorException if the export is damaged
-     */
-    static LoggedObjects read(BackupStore archive, StepManifest last) throws IOException {
+    /** Reads the latest log in a backup. The result has no objects if there is no usable log. */
+    static LoggedObjects read(BackupStore backup, Consumer<String> progress) throws IOException {
         LoggedObjects read = new LoggedObjects();
         try {
-            new ManifestChain(archive).scan(last, (_, records) -> records.forEach(read::fold));
+            RestorePlan plan = RestorePlanner.choose(backup, null, progress);
+            read.fold(plan);
+            progress.accept(
+                    "inline objects are restored as of %s, from the backup of the log"
+                            .formatted(Instant.ofEpochMilli(plan.recoveryPointMs())));
             return read;
         } catch (IOException | RuntimeException e) {
             read.close();
-            throw e;
+            progress.accept(
+                    "objects up to ingest.inlineSizeMax that are not packed yet cannot be restored: "
+                            + e.getMessage());
+            return new LoggedObjects();
         }
     }
 
+    /** Returns the existing inline versions, without their bytes. */
     List<FoundVersion> versions() {
-        return objects.versions();
+        return versions;
     }
 
-    /** See {@link InlineObjectFold#covers}. */
-    boolean contains(WrappedKey key) {
-        return objects.covers(key);
+    KnownVersions known() {
+        return known;
     }
 
     /** Returns the inline body with its spilled bytes restored. */
     synchronized Inline withBytes(Inline body) {
         byte[] ciphertext = bytes.get(rowKey(body));
         if (ciphertext == null) {
-            throw new IllegalStateException("the inline body is not in this export");
+            throw new IllegalStateException("the inline body is not in the backup");
         }
         return body.withCiphertext(ciphertext);
     }
 
-    private void fold(LoggedRecord record) {
-        if (record.topic().equals(Topics.BUCKET_EVENTS.name())) {
-            record.read(BUCKETS).ifPresent(objects::apply);
-        } else if (record.topic().equals(Topics.OBJECT_EVENTS.name())) {
-            record.read(OBJECTS).ifPresent(objects::apply);
-        } else if (record.topic().equals(Topics.OBJECT_COMMANDS.name())) {
-            record.read(COMMANDS).ifPresent(this::spillBody);
-        }
-    }
-
-    /** Spills the bytes of an inline body to disk. Only its command has them. */
-    private void spillBody(ObjectCommand command) {
-        if (command instanceof CommitObject commit
-                && commit.version().body() instanceof Inline body) {
-            bytes.put(rowKey(body), body.ciphertext().toArray());
-        }
-    }
-
-    private static org.apache.kafka.common.utils.Bytes rowKey(Inline body) {
-        return org.apache.kafka.common.utils.Bytes.wrap(body.key().wrapped().toArray());
-    }
-
     @Override
-    public void close() throws IOException {
-        bytes.close();
-        DirectoryTree.delete(directory);
+    public void close() {
+        resources.close();
+    }
+
+    private void fold(RestorePlan plan) throws IOException {
+        int objectPartitions = partitionCount(plan, Topics.OBJECT_COMMANDS);
+        FoldLimits limits =
+                new FoldLimits(
+                        MembershipLimits.DEFAULT,
+                        GarbageLimits.DEFAULT,
+                        objectPartitions,
+                        partitionCount(plan, Topics.PLACEMENTS),
+                        _ -> {});
+        try (CloseableStack opened = new CloseableStack()) {
+            Map<TopicPartition, ReplayedPartition> folds = new HashMap<>();
+            Rows buckets = open(plan, MetadataTable.BUCKETS, 0, limits, folds, opened);
+            List<Rows> objects = new ArrayList<>();
+            for (int p = 0; p < objectPartitions; p++) {
+                objects.add(open(plan, MetadataTable.OBJECTS, p, limits, folds, opened));
+            }
+            plan.readRecords(record -> {
+                var at = new TopicPartition(record.topic(), record.partition());
+                ReplayedPartition fold = folds.get(at);
+                if (fold != null) {
+                    fold.fold(record.toConsumerRecord());
+                }
+            });
+            Map<BucketId, String> names = new BucketTables(buckets).names();
+            objects.forEach(rows -> collect(new StoredVersions(rows), names));
+        }
+    }
+
+    /** Seeds a partition from the checkpoint, and adds it by the base name of its commands. */
+    private Rows open(
+            RestorePlan plan,
+            MetadataTable table,
+            int partition,
+            FoldLimits limits,
+            Map<TopicPartition, ReplayedPartition> folds,
+            CloseableStack opened)
+            throws IOException {
+        AggregateKind kind = AggregateKind.of(table);
+        StandaloneRocksStore store = store(kind.store() + "-" + partition, opened);
+        for (StoreImage image : plan.stores()) {
+            if (image.store().equals(kind.store()) && image.partition() == partition) {
+                plan.readRows(
+                        image,
+                        row -> store.put(Bytes.wrap(row.key().toArray()), row.value().toArray()));
+            }
+        }
+        folds.put(
+                new TopicPartition(TopicPrefix.strip(kind.inputs().getFirst()), partition),
+                opened.add(new ReplayedPartition(table, partition, store, limits)));
+        return new Rows(store);
+    }
+
+    private void collect(StoredVersions stored, Map<BucketId, String> names) {
+        List<Map.Entry<Long, FoundVersion>> bySequence = new ArrayList<>();
+        stored.forEachInline((bucket, key, row) -> {
+            ObjectVersion version = row.version();
+            String name = names.get(bucket);
+            if (name != null && version.body() instanceof Inline body) {
+                bytes.put(rowKey(body), body.ciphertext().toArray());
+                known.addInline(body.key());
+                var found =
+                        new FoundVersion(
+                                StreamOrigin.of(name, key, version),
+                                version.storageClass(),
+                                body.withoutCiphertext(),
+                                version.modifiedMs());
+                bySequence.add(Map.entry(row.sequence(), found));
+            }
+        });
+        // Keep the order of a key's versions even if the gateways' clocks differ.
+        bySequence.sort(Map.Entry.comparingByKey());
+        Map<String, Long> latestMs = new HashMap<>();
+        for (Map.Entry<Long, FoundVersion> entry : bySequence) {
+            FoundVersion found = entry.getValue();
+            long atMs = latestMs.merge(found.toString(), found.timestampMs(), Math::max);
+            versions.add(new FoundVersion(found.origin(), found.storageClass(), found.body(), atMs));
+        }
+        for (StoredVersions.ErasedKey erased : stored.erasedKeys()) {
+            if (!erased.bucket().equals(SystemBucket.ID)) {
+                known.addErasure(
+                        names.get(erased.bucket()), erased.key(), erased.atMs(), erased.remaining());
+            }
+        }
+    }
+
+    private StandaloneRocksStore store(String name, CloseableStack owner) {
+        StandaloneRocksStore store = new StandaloneRocksStore(directory.resolve(name));
+        owner.add(store::close);
+        return store;
+    }
+
+    private static int partitionCount(RestorePlan plan, Topic<?> topic) {
+        return plan.endOffsets().getOrDefault(topic.baseName(), List.of()).size();
+    }
+
+    private static Bytes rowKey(Inline body) {
+        return Bytes.wrap(body.key().wrapped().toArray());
     }
 }

@@ -19,6 +19,7 @@ import io.cyxcloud.ingest.keys.KeyChoice;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.pack.PackedBodies;
 import io.cyxcloud.ingest.shards.DataPathLog;
+import io.cyxcloud.server.clusterfiles.NodeFiles;
 import io.cyxcloud.server.clusterfiles.OfflineDisks;
 import io.cyxcloud.tools.salvage.StreamLabelScanner.Coding;
 import io.cyxcloud.tools.salvage.core.FoundObject;
@@ -33,7 +34,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -41,7 +41,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Restores objects from the disks of stopped nodes, using the normal read path. Blocking; an
@@ -51,6 +50,7 @@ public final class Salvage implements AutoCloseable {
     private static final int PARALLELISM = 8;
 
     private final OfflineDisks disks;
+    private final NodeFiles backup;
     private final InlineBodies inlineBodies;
     private final List<Coding> codings = new ArrayList<>();
     private final Consumer<String> progress;
@@ -85,6 +85,7 @@ public final class Salvage implements AutoCloseable {
             Consumer<String> progress)
             throws IOException {
         this.disks = OfflineDisks.open(directories, progress);
+        this.backup = NodeFiles.ofDisks(disks, keys);
         this.customerKeys = List.copyOf(customerKeys);
         this.progress = progress;
         for (StorageClass storageClass : StorageClass.ALL) {
@@ -107,21 +108,20 @@ public final class Salvage implements AutoCloseable {
         progress.accept("reading stream labels on %d disks".formatted(disks.count()));
         StreamLabelScanner scanner = new StreamLabelScanner(disks, codings, progress);
         List<FoundStream> streams = scanner.run();
-        Optional<LoggedObjects> logged = LogCopies.read(disks.directories(), progress);
-        try {
-            List<FoundVersion> small = logged.map(LoggedObjects::versions).orElse(List.of());
+        try (LoggedObjects logged = LoggedObjects.read(backup, progress)) {
+            List<FoundVersion> small = logged.versions();
             packed = scanner.packed();
             List<FoundVersion> inPacks =
-                    packed.versions(key -> logged.isPresent() && logged.get().contains(key));
+                    packed.versions(logged.known()::isInline);
             List<FoundVersion> others = new ArrayList<>(small);
             others.addAll(inPacks);
-            List<FoundObject> objects = select(selection, FoundObject.of(streams, others));
+            List<FoundObject> objects = select(selection, withoutErased(FoundObject.of(streams, others), logged));
             progress.accept(
                     "found %,d objects in %,d streams, %,d pack entries and %,d bodies in the log"
                             .formatted(
                                     objects.size(), streams.size(), inPacks.size(), small.size()));
             target.begin(new TreeSet<>(objects.stream().map(FoundObject::bucket).toList()));
-            restore(objects, logged.orElse(null), target);
+            restore(objects, logged, target);
             return new SalvageReport(
                     scanner.streamCount(),
                     scanner.unlabelledCount(),
@@ -131,11 +131,20 @@ public final class Salvage implements AutoCloseable {
                     versions.sum(),
                     bytes.sum(),
                     failed.sum());
-        } finally {
-            if (logged.isPresent()) {
-                logged.get().close();
+        }
+    }
+
+    /** The shards of an erased version remain until its erasure has completed. */
+    private static List<FoundObject> withoutErased(List<FoundObject> found, LoggedObjects logged) {
+        List<FoundObject> objects = new ArrayList<>();
+        for (FoundObject object : found) {
+            List<FoundVersion> versions =
+                    object.versions().stream().filter(v -> !logged.known().isErased(v)).toList();
+            if (!versions.isEmpty()) {
+                objects.add(new FoundObject(object.bucket(), object.key(), versions));
             }
         }
+        return objects;
     }
 
     private static List<FoundObject> select(Selection selection, List<FoundObject> objects) {
@@ -148,7 +157,7 @@ public final class Salvage implements AutoCloseable {
     }
 
     private void restore(
-            List<FoundObject> objects, @Nullable LoggedObjects logged, SalvageTarget target) {
+            List<FoundObject> objects, LoggedObjects logged, SalvageTarget target) {
         try (ExecutorService workers =
                 Executors.newFixedThreadPool(PARALLELISM, Thread.ofVirtual().factory())) {
             objects.forEach(object ->
@@ -159,7 +168,7 @@ public final class Salvage implements AutoCloseable {
     }
 
     private void restore(
-            FoundVersion version, @Nullable LoggedObjects logged, SalvageTarget target) {
+            FoundVersion version, LoggedObjects logged, SalvageTarget target) {
         Path file = target.scratch().resolve("." + UUID.randomUUID() + ".part");
         try {
             switch (version.body()) {
@@ -170,7 +179,7 @@ public final class Salvage implements AutoCloseable {
                                 file,
                                 inlineBodies
                                         .with(key(version))
-                                        .decrypt(requireNonNull(logged).withBytes(body)));
+                                        .decrypt(logged.withBytes(body)));
             }
             target.store(version, file);
             versions.increment();

@@ -16,11 +16,14 @@ import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.SettingRow;
+import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.bucket.core.BucketFold;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,21 @@ public final class BucketTables {
     @Nullable
     public BucketRow bucket(String name) {
         return rows.find(BUCKET, BucketKeys.bucket(name));
+    }
+
+    /** Returns the name of every bucket. */
+    public Map<BucketId, String> names() {
+        Map<BucketId, String> names = new HashMap<>();
+        Bytes table = BucketKeys.bucket("");
+        rows.scan(
+                table,
+                StoreKeys.after(table),
+                (_, bytes) -> {
+                    BucketRow row = BUCKET.decode(bytes);
+                    names.put(row.bucket(), row.name());
+                    return true;
+                });
+        return names;
     }
 
     @Nullable SettingRow setting(String name, BucketSetting setting) {

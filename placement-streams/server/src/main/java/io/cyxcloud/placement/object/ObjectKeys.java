@@ -253,6 +253,11 @@ final class ObjectKeys {
         return new KeyBuilder('E').number(offset).key();
     }
 
+    /** Extracts the object key from the key of an erasure time. */
+    static String erasedKey(Bytes row) {
+        return escapedKey(row, 0);
+    }
+
     static Bytes erased(BucketId bucket, String key) {
         return new KeyBuilder('X').uuid(bucket.value()).escaped(key).key();
     }

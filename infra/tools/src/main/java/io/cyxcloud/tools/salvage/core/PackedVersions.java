@@ -31,8 +31,8 @@ public final class PackedVersions {
     /**
      * Returns one version per entry.
      *
-     * @param logged selects the entries whose bytes are also in a copy of the log. They are left
-     *     out, because the log also knows whether they were deleted.
+     * @param logged selects the entries whose bytes are also in the backup of the log. They are
+     *     left out.
      */
     public List<FoundVersion> versions(Predicate<WrappedKey> logged) {
         List<FoundVersion> versions = new ArrayList<>();

@@ -1,6 +1,7 @@
-package io.cyxcloud.tools.archive;
+package io.cyxcloud.tools.restore;
 
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.broker.AdminFutures;
 import io.cyxcloud.server.broker.PartitionLeaders;
@@ -24,19 +25,19 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * Prepares a Kafka cluster for an import: verifies that it has no log and creates the topics.
- * Existing empty topics are kept and reconfigured. During the import the marker topic {@link
+ * Prepares a Kafka cluster for a restore: verifies that it has no log and creates the topics.
+ * Existing empty topics are kept and reconfigured. During the restore the marker topic {@link
  * TopicDefinition#IMPORT_UNFINISHED} exists. It keeps all roles from starting, and makes the next
- * import reject the remains of a crash. Blocking.
+ * restore reject the remains of a crash. Blocking.
  */
-final class ImportTarget {
+final class RestoreTarget {
     /** The prefixes of the state topics and consumer groups that the roles keep beside the log. */
     private static final List<String> STATE_PREFIXES = List.of("cyx-placement", "cyx-repair");
 
     private final Admin admin;
     private final CyxConfig.Kafka config;
 
-    ImportTarget(Admin admin, CyxConfig.Kafka config) {
+    RestoreTarget(Admin admin, CyxConfig.Kafka config) {
         this.admin = admin;
         this.config = config;
     }
@@ -49,8 +50,8 @@ final class ImportTarget {
      */
     void begin(Map<Topic<?>, Integer> partitionCounts) throws InterruptedException {
         Set<String> existing = AdminFutures.get(admin.listTopics().names());
-        if (existing.contains(TopicDefinition.IMPORT_UNFINISHED)) {
-            throw notEmpty("a previous import was interrupted");
+        if (existing.contains(marker())) {
+            throw notEmpty("a previous restore was interrupted");
         }
         requireNoState(existing);
         requireEmpty(existing, partitionCounts);
@@ -58,7 +59,7 @@ final class ImportTarget {
         createTopics(
                 List.of(
                         new NewTopic(
-                                TopicDefinition.IMPORT_UNFINISHED,
+                                marker(),
                                 1,
                                 (short) config.replicationFactor())));
         createTopics(
@@ -69,37 +70,12 @@ final class ImportTarget {
         var _ = ends(partitionCounts.keySet());
     }
 
-    /**
-     * Verifies the end offsets. The broker may not report the offset of a retried record, so this
-     * check covers those too.
-     *
-     * @param partitions the expected end offsets of all imported partitions
-     * @throws OperatorException if a partition ends elsewhere
-     */
-    void requireEnds(Map<TopicPartition, Long> partitions) throws InterruptedException {
-        Set<String> topics =
-                partitions.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
-        PartitionLeaders.awaitEndOffsets(admin, topics)
-                .forEach((partition, end) -> {
-                    long expected = partitions.getOrDefault(partition, 0L);
-                    if (end != expected) {
-                        throw new OperatorException(
-                                "%s ends at %d instead of %d: %s"
-                                        .formatted(
-                                                partition,
-                                                end,
-                                                expected,
-                                                TopicDefinition.RETRY_IMPORT_ADVICE));
-                    }
-                });
-    }
-
     /** Restores the normal topic settings and removes the marker. All topics must exist. */
     void finish() throws InterruptedException {
         setTimestampType(
                 Topics.ALL.stream().map(Topic::name).collect(Collectors.toSet()),
                 TopicDefinition::timestampType);
-        AdminFutures.get(admin.deleteTopics(List.of(TopicDefinition.IMPORT_UNFINISHED)).all());
+        AdminFutures.get(admin.deleteTopics(List.of(marker())).all());
     }
 
     private void setTimestampType(Set<String> existing, Function<Topic<?>, String> timestampType)
@@ -135,7 +111,7 @@ final class ImportTarget {
             int count = counts.getOrDefault(topic.name(), expectedCount);
             if (count != expectedCount) {
                 throw notEmpty(
-                        "%s has %d partitions, but the exported log has %d"
+                        "%s has %d partitions, but the restored log has %d"
                                 .formatted(topic.name(), count, expectedCount));
             }
         });
@@ -155,12 +131,16 @@ final class ImportTarget {
     }
 
     private static boolean isState(String name) {
-        return STATE_PREFIXES.stream().anyMatch(name::startsWith);
+        return STATE_PREFIXES.stream().map(TopicPrefix::add).anyMatch(name::startsWith);
+    }
+
+    private static String marker() {
+        return TopicPrefix.add(TopicDefinition.IMPORT_UNFINISHED);
     }
 
     private OperatorException notEmpty(String reason) {
         return new OperatorException(
-                "%s: %s. A log can only be imported into new brokers: %s"
+                "%s: %s. A log can only be restored into new brokers: %s"
                         .formatted(
                                 config.bootstrapServers(),
                                 reason,

@@ -1,0 +1,145 @@
+package io.cyxcloud.cli.log;
+
+import io.cyxcloud.cli.dev.DevCluster;
+import io.cyxcloud.cli.dev.DevPorts;
+import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.tools.restore.NodeBackup;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Rebuilds the log from the backup on the storage nodes. */
+@Command(
+        name = "recover",
+        description = "Rebuild the log from the storage nodes after all brokers are lost.",
+        footer = {
+            "It needs only the nodes' disks, the key file and new, empty brokers, and prints the"
+                    + " recovery point. Stop all other roles first. For a development cluster, it"
+                    + " starts the brokers itself. If it is interrupted, start again with new brokers.",
+            "With --node, the nodes must not be able to reach the new brokers until it has finished.",
+            "Examples:",
+            "  cyxcloud log recover --data data",
+            "  cyxcloud log recover /mnt/node-* --key-file master.key --config operator.yaml"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class RecoverCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+
+    @Parameters(
+            paramLabel = "DIR",
+            arity = "0..*",
+            description = "Data directories of stopped nodes, or their parent directories.")
+    private List<Path> directories = new ArrayList<>();
+
+    @Option(
+            names = "--node",
+            paramLabel = "ID=HOST:PORT",
+            description = "Read from this running node instead. Repeat it for every node.")
+    private Map<String, String> nodes = new LinkedHashMap<>();
+
+    @Option(
+            names = "--key-file",
+            paramLabel = "FILE",
+            description = "The gateways' key file. Default: ingest.keyFile.")
+    private @Nullable Path keyFile;
+
+    @Mixin private RestoreOptions restore;
+    @Mixin private BrokerOptions broker;
+
+    @Override
+    public Integer call() throws Exception {
+        if (directories.isEmpty() && nodes.isEmpty()) {
+            recoverDevCluster();
+            return 0;
+        }
+        if (!directories.isEmpty() && !nodes.isEmpty()) {
+            throw new OperatorException("specify either directories or --node, not both");
+        }
+        CyxConfig config = withKeyFile(broker.loader("log")).load();
+        Map<NodeId, NodeEndpoint> endpoints = endpoints();
+        CyxConfig.Kafka kafka = broker.awaitBroker("log").kafka();
+        try (NodeBackup backup =
+                nodes.isEmpty()
+                        ? NodeBackup.ofDisks(config, directories, this::progress)
+                        : NodeBackup.ofNodes(config, endpoints)) {
+            recover(kafka, backup);
+        }
+        progress("Next: delete repair.dataDir of each repair role, and start all roles.");
+        return 0;
+    }
+
+    private void recoverDevCluster() throws Exception {
+        Path data = broker.data();
+        DevPorts ports =
+                DevPorts.read(data)
+                        .orElseThrow(() ->
+                                new OperatorException(
+                                        data
+                                                + " is not a development cluster: specify the nodes'"
+                                                + " directories, --node or --data"));
+        ConfigLoader settings = broker.settings().set("dev.dataDir", data.toString(), "--data");
+        ports.keepIn(settings);
+        try (DevCluster cluster = DevCluster.prepare(settings, this::progress)) {
+            CyxConfig config = withKeyFile(cluster.operatorConfig()).load();
+            cluster.startBrokers();
+            try (NodeBackup backup =
+                    NodeBackup.ofDisks(config, List.of(cluster.nodesDirectory()), this::progress)) {
+                recover(config.kafka(), backup);
+            }
+            cluster.discardState();
+        }
+        progress("Next: start the cluster with 'cyxcloud dev --data " + data + "'.");
+    }
+
+    private void recover(CyxConfig.Kafka kafka, NodeBackup backup) throws InterruptedException {
+        try {
+            int count = backup.unreadableCount();
+            if (count > 0) {
+                progress(
+                        ("%d files have too few shards to be read. They are unfinished writes,"
+                                        + " unless disks are missing: check the recovery point")
+                                .formatted(count));
+            }
+        } catch (IOException e) {
+            throw new OperatorException(String.valueOf(e.getMessage()), e);
+        }
+        restore.restore(spec, kafka, backup);
+    }
+
+    private ConfigLoader withKeyFile(ConfigLoader loader) {
+        return keyFile == null
+                ? loader
+                : loader.set("ingest.keyFile", keyFile.toString(), "--key-file");
+    }
+
+    private Map<NodeId, NodeEndpoint> endpoints() {
+        Map<NodeId, NodeEndpoint> endpoints = new HashMap<>();
+        try {
+            nodes.forEach((id, at) -> endpoints.put(new NodeId(id), NodeEndpoint.parse(at)));
+        } catch (IllegalArgumentException e) {
+            throw new OperatorException("--node: " + e.getMessage(), e);
+        }
+        return endpoints;
+    }
+
+    private void progress(String line) {
+        LogReport.progress(spec, line);
+    }
+}

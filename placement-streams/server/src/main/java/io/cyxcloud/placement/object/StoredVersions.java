@@ -1,0 +1,96 @@
+package io.cyxcloud.placement.object;
+
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.state.VersionRow;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.placement.store.StoreKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.apache.kafka.common.utils.Bytes;
+
+/** Reads an object partition's rows for tools that run without a cluster. Not thread-safe. */
+public final class StoredVersions {
+    /** Receives an existing version, including its inline bytes. */
+    public interface InlineSink {
+        void accept(BucketId bucket, String key, ObjectRow row);
+    }
+
+    /**
+     * The latest erasure of a key.
+     *
+     * @param atMs log time of the erasure, Unix ms
+     * @param remaining the bodies of the key's existing versions
+     */
+    public record ErasedKey(BucketId bucket, String key, long atMs, List<ObjectBody> remaining) {}
+
+    private final Rows rows;
+    private final VersionTables versions;
+
+    public StoredVersions(Rows rows) {
+        this.rows = rows;
+        this.versions = new VersionTables(rows);
+    }
+
+    /** Passes every existing inline version to the sink. */
+    public void forEachInline(InlineSink sink) {
+        scan(
+                StoreKeys.table('i'),
+                (at, ciphertext) -> {
+                    ObjectKeys.InlineOwner owner = ObjectKeys.inlineOwner(at);
+                    VersionRow row = versions.current(owner.bucket(), owner.key());
+                    if (row == null || row.sequence() != owner.sequence()) {
+                        row = versions.noncurrent(owner.bucket(), owner.key(), owner.sequence());
+                    }
+                    if (row instanceof ObjectRow object
+                            && object.version().body() instanceof ObjectBody.Inline inline) {
+                        sink.accept(
+                                owner.bucket(),
+                                owner.key(),
+                                object.withBody(inline.withCiphertext(ciphertext)));
+                    }
+                });
+    }
+
+    /** Returns the keys that have been erased. */
+    public List<ErasedKey> erasedKeys() {
+        List<ErasedKey> erased = new ArrayList<>();
+        scan(
+                StoreKeys.table('X'),
+                (at, _) -> {
+                    BucketId bucket = ObjectKeys.bucketOf(at);
+                    String key = ObjectKeys.erasedKey(at);
+                    long atMs = versions.history().erasedMs(bucket, key);
+                    erased.add(new ErasedKey(bucket, key, atMs, bodies(bucket, key)));
+                });
+        return erased;
+    }
+
+    private List<ObjectBody> bodies(BucketId bucket, String key) {
+        List<ObjectBody> bodies = new ArrayList<>();
+        ObjectRow current = versions.current(bucket, key);
+        if (current != null) {
+            bodies.add(current.version().body());
+        }
+        scan(
+                ObjectKeys.versionsOfKey(bucket, key),
+                (_, bytes) -> {
+                    if (VersionTables.VERSION.decode(bytes) instanceof ObjectRow row) {
+                        bodies.add(row.version().body());
+                    }
+                });
+        return bodies;
+    }
+
+    private void scan(Bytes prefix, BiConsumer<Bytes, byte[]> sink) {
+        rows.scan(
+                prefix,
+                StoreKeys.after(prefix),
+                (key, value) -> {
+                    sink.accept(key, value);
+                    return true;
+                });
+    }
+}
