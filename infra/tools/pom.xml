@@ -9,6 +9,7 @@
 
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>server</artifactId></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <!-- for the converter; the Connect worker provides it -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>

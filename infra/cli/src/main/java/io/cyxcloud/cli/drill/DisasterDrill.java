@@ -3,13 +3,16 @@ package io.cyxcloud.cli.drill;
 import io.cyxcloud.cli.dev.DevCluster;
 import io.cyxcloud.cli.dev.DevDirectory;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.query.AppliedPosition;
 import io.cyxcloud.events.query.PartitionDigest;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.placement.replay.Replay;
 import io.cyxcloud.placement.replay.ReplayEnd;
 import io.cyxcloud.placement.replay.ReplayStart;
+import io.cyxcloud.placement.runtime.EventIds;
 import io.cyxcloud.server.backup.BackupStore;
 import io.cyxcloud.server.backup.LogBackup;
 import io.cyxcloud.server.backup.core.LogId;
@@ -31,15 +34,21 @@ import io.cyxcloud.tools.salvage.Salvage.Selection;
 import io.cyxcloud.tools.transfer.S3Bucket;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
 
 /**
  * Writes objects through S3, truncates the log, destroys the brokers and all state stores, and
@@ -106,7 +115,10 @@ public final class DisasterDrill {
 
     /** The cluster's contents before the disaster. The digests are those at {@code end}. */
     private record Baseline(
-            DrillObjects objects, DrillObjects late, ReplayEnd end, List<PartitionDigest> digests) {}
+            DrillObjects objects,
+            DrillObjects late,
+            ReplayEnd end,
+            List<PartitionDigest> digests) {}
 
     /** Runs the drill. */
     public DrillReport run() throws Exception {
@@ -139,7 +151,8 @@ public final class DisasterDrill {
             List<PartitionDigest> digests;
             try (NodeBackup disks =
                     NodeBackup.ofDisks(config, List.of(cluster.nodesDirectory()), progress)) {
-                restored = new LogRestore(config.kafka(), progress).run(fromExport ? export : disks);
+                restored =
+                        new LogRestore(config.kafka(), progress).run(fromExport ? export : disks);
                 restoredMs = sinceMs(recoveryStartNs);
                 progress.accept("restored the log in %d ms".formatted(restoredMs));
                 digests = replay(config, disks, before.end(), "after");
@@ -152,14 +165,19 @@ public final class DisasterDrill {
                     "all roles started after another %d ms; reading all objects"
                             .formatted(startedMs));
             List<String> lost = before.late().mismatches(bucket::get);
+            List<String> wrong = before.objects().mismatches(bucket::get);
+            KafkaAccess kafka = BrokerLink.access(config.kafka());
+            checkpoint(kafka, false); // The recovered cluster must protect its new log.
+            List<String> differences = DrillReport.differences(before.digests(), digests);
+            differences.addAll(repeatedEvents(kafka));
             return new DrillReport(
                     before.objects().count(),
                     before.objects().bytes(),
                     restored.recordCount(),
-                    before.objects().mismatches(bucket::get),
+                    wrong,
                     before.late().count(),
                     before.late().count() - lost.size(),
-                    DrillReport.differences(before.digests(), digests),
+                    differences,
                     salvaged,
                     Math.max(0, disasterMs - restored.recoveryPointMs()),
                     restoredMs,
@@ -173,24 +191,50 @@ public final class DisasterDrill {
         bucket.create();
         DrillObjects objects = new DrillObjects();
         objects.write(bucket, "first", objectCount / 2);
-        try (CheckpointClient checkpoints = new CheckpointClient(kafka)) {
-            var _ = checkpoints.request(true, BACKUP_TIMEOUT, _ -> {});
-        }
+        checkpoint(kafka, true);
         objects.write(bucket, "second", objectCount - objectCount / 2);
         ReplayEnd end;
         List<PartitionDigest> digests;
         try (NodeBackup nodes = NodeBackup.ofCluster(config);
-                ExportSession session = new ExportSession(kafka, nodes, export, _ -> {}, progress)) {
+                ExportSession session =
+                        new ExportSession(kafka, nodes, export, _ -> {}, progress)) {
             StepManifest exported = session.run(false).orElseThrow();
             end = replayEndAfter(exported);
-            awaitBackup(
-                    new LogBackup(nodes, LogId.parse(exported.logId()).orElseThrow()), bucket);
+            awaitBackup(new LogBackup(nodes, LogId.parse(exported.logId()).orElseThrow()), bucket);
             digests = replay(config, nodes, end, "before");
         }
         progress.accept("wrote %d objects; the log is truncated".formatted(objects.count()));
         DrillObjects late = new DrillObjects();
         late.write(bucket, "late", LATE_OBJECTS);
         return new Baseline(objects, late, end, digests);
+    }
+
+    private static void checkpoint(KafkaAccess kafka, boolean truncate)
+            throws InterruptedException {
+        try (CheckpointClient checkpoints = new CheckpointClient(kafka)) {
+            var _ = checkpoints.request(truncate, BACKUP_TIMEOUT, _ -> {});
+        }
+    }
+
+    /** Returns a line for each object event that the folds emitted a second time. */
+    private static List<String> repeatedEvents(KafkaAccess kafka) {
+        Set<String> ids = new HashSet<>();
+        List<String> repeated = new ArrayList<>();
+        try (LogReader reader = new LogReader(kafka, Map.of("auto.offset.reset", "earliest"))) {
+            List<TopicPartition> partitions = reader.partitions(Topics.OBJECT_EVENTS.name());
+            reader.assign(partitions);
+            reader.readTo(
+                    reader.endOffsets(partitions),
+                    record -> {
+                        for (Header header : record.headers().headers(EventIds.EVENT_ID_HEADER)) {
+                            String id = new String(header.value(), StandardCharsets.UTF_8);
+                            if (!ids.add(id)) {
+                                repeated.add("repeated event " + id);
+                            }
+                        }
+                    });
+        }
+        return repeated;
     }
 
     /** Waits for a step that begins after this call. Only a change causes one. */

@@ -13,7 +13,7 @@ import java.util.List;
  * @param wrongObjects keys of objects that were not recovered intact
  * @param lateObjectCount objects written directly before the disaster
  * @param lateRecoveredCount how many of those were recovered
- * @param differences partitions whose rows differ from before the disaster
+ * @param differences partitions whose rows differ from before the disaster, and repeated events
  * @param salvaged the result of recovery without brokers
  * @param recoveryPointMs time from the last backup to the disaster; writes in this window are lost
  * @param importMs time until the new brokers had the log
@@ -48,10 +48,7 @@ public record DrillReport(
         differences = List.copyOf(differences);
     }
 
-    /**
-     * Returns whether everything backed up was restored and the salvage recovered every
-     * object.
-     */
+    /** Returns whether everything backed up was restored and the salvage recovered every object. */
     public boolean isFullyRecovered() {
         return wrongObjects.isEmpty() && differences.isEmpty() && salvaged.wrong().isEmpty();
     }

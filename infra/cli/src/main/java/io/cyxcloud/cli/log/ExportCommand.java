@@ -22,7 +22,8 @@ import picocli.CommandLine.Spec;
 /** Copies the event log to another system. */
 @Command(
         name = "export",
-        description = "Export the event log, continuing from the previous export to the same location.",
+        description =
+                "Export the event log, continuing from the previous export to the same location.",
         footer = {
             "If the log is truncated beyond the last step, the export starts from a copy of the"
                     + " newest checkpoint and the archive. That needs the key file and the nodes. An"

@@ -115,7 +115,8 @@ public final class ReconcileCommand implements Callable<Integer> {
         }
     }
 
-    private Result reconcile(CyxConfig.Kafka kafka, LogReconciliation reconciliation, NodeBackup backup)
+    private Result reconcile(
+            CyxConfig.Kafka kafka, LogReconciliation reconciliation, NodeBackup backup)
             throws IOException, InterruptedException {
         IntegrityState state = reconciliation.state();
         if (state.isIntact() && !force) {

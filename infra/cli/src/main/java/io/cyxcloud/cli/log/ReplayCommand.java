@@ -81,15 +81,15 @@ public final class ReplayCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         List<PartitionDigest> digests;
         try (NodeBackup backup = NodeBackup.ofCluster(config)) {
-        Replay replay =
-                new Replay(
-                        BrokerLink.access(config.kafka()),
-                        new ReplayStart(backup.checkpoints(), fromCheckpoint),
-                        into,
-                        PlacementSection.garbage(config),
-                        progress -> report(err, progress));
-        digests = run(replay, end);
-}
+            Replay replay =
+                    new Replay(
+                            BrokerLink.access(config.kafka()),
+                            new ReplayStart(backup.checkpoints(), fromCheckpoint),
+                            into,
+                            PlacementSection.garbage(config),
+                            progress -> report(err, progress));
+            digests = run(replay, end);
+        }
         out.print(json ? DigestReport.json(digests) + "\n" : DigestReport.table(digests));
         List<String> differences = DigestReport.differences(live, digests);
         differences.forEach(err::println);

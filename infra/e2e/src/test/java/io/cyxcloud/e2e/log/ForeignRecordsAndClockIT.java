@@ -16,7 +16,7 @@ import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.TestBroker;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
-import io.cyxcloud.tools.archive.LogImport;
+import io.cyxcloud.tools.restore.LogRestore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,8 +147,8 @@ class ForeignRecordsAndClockIT {
         try (TestBroker other =
                 TestBroker.start(Files.createDirectory(directory.resolve("other")))) {
             var _ =
-                    new LogImport(other.kafka(), new DirectoryBackupStore(Path.of(export)), _ -> {})
-                            .run();
+                    new LogRestore(other.kafka(), _ -> {})
+                            .run(new DirectoryBackupStore(Path.of(export)));
             KafkaAccess imported = other.access();
             assertThat(new KafkaEmittedOffsets(imported).clusterMap().nodes()).hasSize(14);
         }

@@ -9,15 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Cuts the tail off a stopped broker's partitions. Each partition must have one segment. */
+/** Cuts the tail off a stopped broker's partitions. The tail must lie in one segment. */
 final class BrokerLogFiles {
-    private static final String SEGMENT = "00000000000000000000.log";
-
     /** A record batch starts with its base offset (8 bytes) and the length of the rest (4). */
     private static final int BATCH_PREFIX_BYTES = 12;
 
@@ -27,14 +26,15 @@ final class BrokerLogFiles {
         this.directory = clusterDirectory.resolve("broker");
     }
 
-    /** Returns the current size of each segment of these topics. The broker may be running. */
+    /** Returns the current size of the last segments of these topics. The broker may be running. */
     Map<Path, Long> sizes(String... topics) throws IOException {
         Map<Path, Long> sizes = new HashMap<>();
         try (Stream<Path> partitions = Files.list(directory)) {
             for (Path partition : partitions.toList()) {
                 String topic = partition.getFileName().toString().replaceAll("-\\d+$", "");
                 if (List.of(topics).contains(topic)) {
-                    sizes.put(partition.resolve(SEGMENT), Files.size(partition.resolve(SEGMENT)));
+                    Path segment = lastSegment(partition);
+                    sizes.put(segment, Files.size(segment));
                 }
             }
         }
@@ -45,6 +45,7 @@ final class BrokerLogFiles {
     /** Discards everything that was appended after the sizes were taken. */
     void truncate(Map<Path, Long> sizes) throws IOException {
         for (Map.Entry<Path, Long> size : sizes.entrySet()) {
+            assertThat(lastSegment(size.getKey().resolveSibling(""))).isEqualTo(size.getKey());
             try (FileChannel file = FileChannel.open(size.getKey(), StandardOpenOption.WRITE)) {
                 file.truncate(size.getValue());
             }
@@ -64,5 +65,13 @@ final class BrokerLogFiles {
             sizes.put(segment, starts.getLast());
         }
         truncate(sizes);
+    }
+
+    private static Path lastSegment(Path partition) throws IOException {
+        try (Stream<Path> files = Files.list(partition)) {
+            return files.filter(file -> file.toString().endsWith(".log"))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+        }
     }
 }

@@ -2,23 +2,28 @@ package io.cyxcloud.e2e.recovery;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.cli.dev.DevDirectory;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.json.Json;
-import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.server.backup.DirectoryBackupStore;
-import io.cyxcloud.server.backup.ManifestChain;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.server.backup.BackupStore;
+import io.cyxcloud.server.clusterfiles.NodeFiles;
+import io.cyxcloud.server.clusterfiles.OfflineDisks;
+import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.tools.restore.RestorePlanner;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,8 +33,8 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /**
- * After the loss of all brokers and state stores, the export and the nodes' shards restore the
- * cluster, and the nodes' disks alone yield all objects.
+ * After the loss of all brokers and state stores, the nodes' disks and the key file restore the
+ * cluster, and yield all objects without it.
  */
 @Tag("faults")
 class DisasterIT {
@@ -59,53 +64,41 @@ class DisasterIT {
         JsonNode report = Json.MAPPER.readTree(out.toString());
         LOG.info("{}", report);
         assertThat(report.required("objectCount").asInt()).isEqualTo(OBJECTS);
-        assertThat(report.required("lateRecoveredCount").asInt())
-                .as("objects written after the export")
-                .isZero();
-        assertThat(report.required("salvaged").required("objectCount").asInt())
-                .as("objects written before and after the export, all salvaged from the disks")
-                .isEqualTo(OBJECTS + 3);
-        List<LoggedRecord> before = records(scratch.resolve("export"));
-        List<LoggedRecord> after = records(scratch.resolve("export-after"));
-        assertCommandOffsetsPreserved(before, after);
-        assertNoDuplicateEvents(after);
-        assertClusterMapEpochsIncrease(after);
+        assertThat(report.required("salvaged").required("objectCount").asInt()).isEqualTo(OBJECTS);
         assertThat(Commands.output("log", "verify", "--from", scratch.resolve("export").toString()))
-                .contains("intact", "complete as of");
-    }
+                .contains("intact: a checkpoint and", "complete as of");
 
-    private static void assertCommandOffsetsPreserved(
-            List<LoggedRecord> before, List<LoggedRecord> after) {
-        List<LoggedRecord> commands =
-                before.stream().filter(r -> Topics.hasReferencedOffsets(r.topic())).toList();
-        assertThat(commands).hasSizeGreaterThan(OBJECTS);
-        assertThat(new HashSet<>(after)).containsAll(commands);
-    }
-
-    private static void assertNoDuplicateEvents(List<LoggedRecord> after) {
+        Path data = scratch.resolve("data");
+        DirectoryTree.delete(data.resolve("broker"));
+        assertThatThrownBy(() -> TestCluster.start(data))
+                .hasMessageContaining("log recover --data");
         assertThat(
-                        after.stream()
-                                .filter(r -> r.topic().equals(Topics.OBJECT_EVENTS.name()))
-                                .map(LoggedRecord::headers))
-                .hasSizeGreaterThan(OBJECTS)
-                .doesNotHaveDuplicates();
+                        Commands.output(
+                                "log",
+                                "recover",
+                                "--data",
+                                data.toString(),
+                                "--set",
+                                "dev.javaFlags=-XX:TieredStopAtLevel=1"))
+                .contains("of log 000001-", "recovery point: ");
+        assertEpochsIncrease(data);
     }
 
-    private static void assertClusterMapEpochsIncrease(List<LoggedRecord> after) {
+    /** Reads the checkpoint that the cluster wrote after its recovery. */
+    private static void assertEpochsIncrease(Path data) throws IOException {
         AvroCodec<ClusterMap> codec = AvroCodec.forEvents(ClusterMap.class);
-        assertThat(
-                        after.stream()
-                                .filter(r -> r.topic().equals(Topics.CLUSTER_MAP.name()))
-                                .map(r -> codec.decode(requireNonNull(r.value()).toArray()).epoch())
-                                .toList())
-                .isSorted()
-                .doesNotHaveDuplicates();
-    }
-
-    private static List<LoggedRecord> records(Path export) throws IOException {
-        ManifestChain chain = new ManifestChain(new DirectoryBackupStore(export));
-        List<LoggedRecord> records = new ArrayList<>();
-        chain.scan(chain.lastConsistent(), (_, step) -> records.addAll(step));
-        return records;
+        List<Long> epochs = new ArrayList<>();
+        try (OfflineDisks disks = OfflineDisks.open(List.of(data.resolve("nodes")), LOG::info)) {
+            BackupStore backup =
+                    NodeFiles.ofDisks(disks, FileKeyProvider.open(DevDirectory.keyFile(data)));
+            RestorePlanner.choose(backup, null, LOG::info)
+                    .readRecords(record -> {
+                        if (record.topic().equals(Topics.CLUSTER_MAP.baseName())
+                                && requireNonNull(record.value()).size() > 0) {
+                            epochs.add(codec.decode(record.value().toArray()).epoch());
+                        }
+                    });
+        }
+        assertThat(epochs).isNotEmpty().isSorted().doesNotHaveDuplicates();
     }
 }

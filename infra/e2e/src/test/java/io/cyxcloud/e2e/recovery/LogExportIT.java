@@ -4,18 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.backup.BackupStore;
 import io.cyxcloud.server.backup.DirectoryBackupStore;
-import io.cyxcloud.server.backup.LogExport;
-import io.cyxcloud.server.backup.ManifestChain;
 import io.cyxcloud.server.backup.core.StepManifest;
+import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import io.cyxcloud.tools.archive.BucketBackupStore;
-import io.cyxcloud.tools.archive.LogImport;
+import io.cyxcloud.tools.archive.ExportSession;
+import io.cyxcloud.tools.restore.LogRestore;
+import io.cyxcloud.tools.restore.RestorePlan;
+import io.cyxcloud.tools.restore.RestorePlanner;
 import io.cyxcloud.tools.transfer.S3Bucket;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import java.io.IOException;
@@ -54,21 +54,26 @@ class LogExportIT {
             bucket.create();
             BackupStore archive = new BucketBackupStore(bucket, "a b/");
             List<StepManifest> steps = new ArrayList<>();
+            BackupStore unused = new DirectoryBackupStore(directory.resolve("no checkpoints"));
             for (int run = 0; run < 2; run++) {
-                // A new exporter for each run, as separate processes would have.
-                try (LogExport export =
-                        new LogExport(BrokerLink.access(kafka), archive, steps::add)) {
-                    assertThat(export.run()).contains(steps.getLast());
+                // A new session for each run, as separate processes would have.
+                try (ExportSession export =
+                        new ExportSession(cluster.kafka(), unused, archive, steps::add, _ -> {})) {
+                    assertThat(export.run(false)).contains(steps.getLast());
                 }
             }
-            ManifestChain chain = new ManifestChain(archive);
+            RestorePlan plan = RestorePlanner.choose(archive, null, _ -> {});
             long[] read = {0};
-            chain.scan(chain.lastConsistent(), (_, records) -> read[0] += records.size());
+            plan.readRecords(_ -> read[0]++);
             assertThat(read[0]).isPositive().isEqualTo(steps.getLast().recordsSoFar());
-            assertThat(archive.create(StepManifest.manifestName(1), new byte[1])).isFalse();
-            assertThatThrownBy(() -> new LogImport(kafka, archive, _ -> {}).run())
+            assertThat(
+                            plan.backup()
+                                    .files()
+                                    .create("steps/" + StepManifest.manifestName(1), new byte[1]))
+                    .isFalse();
+            assertThatThrownBy(() -> new LogRestore(kafka, _ -> {}).run(archive))
                     .hasMessageContaining("has the state of another log")
-                    .hasMessageContaining("can only be imported into new brokers");
+                    .hasMessageContaining("can only be restored into new brokers");
             checkFollowMode(bucket);
         }
     }
@@ -96,10 +101,7 @@ class LogExportIT {
             export.interrupt();
             assertThat(export.join(STEP_TIMEOUT)).as("%s", output).isTrue();
         }
-        assertThat(
-                        new ManifestChain(new DirectoryBackupStore(directory.resolve("followed")))
-                                .lastConsistent()
-                                .number())
-                .isGreaterThan(1);
+        BackupStore followed = new DirectoryBackupStore(directory.resolve("followed"));
+        assertThat(RestorePlanner.choose(followed, null, _ -> {}).steps()).hasSizeGreaterThan(1);
     }
 }

@@ -2,34 +2,58 @@ package io.cyxcloud.e2e.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
+import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.integrity.IntegrityState;
+import io.cyxcloud.events.log.IntegrityView;
+import io.cyxcloud.events.log.LogReader;
+import io.cyxcloud.events.log.LoggedHeader;
 import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.events.log.StateRow;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.placement.runtime.EventIds;
+import io.cyxcloud.placement.store.StoreKeys;
+import io.cyxcloud.server.backup.BackupStore;
+import io.cyxcloud.server.backup.DirectoryBackupStore;
+import io.cyxcloud.server.backup.LogBackup;
+import io.cyxcloud.server.backup.LogExport;
+import io.cyxcloud.server.backup.SampleExport;
+import io.cyxcloud.server.backup.core.LogId;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.backup.DirectoryBackupStore;
-import io.cyxcloud.server.backup.SampleExport;
-import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.testkit.cluster.TestBroker;
-import io.cyxcloud.tools.archive.LogImport;
-import java.nio.file.Files;
+import io.cyxcloud.tools.restore.LogRestore;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Headers;
+import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Tests imports. Each test gets a new broker, as an import requires. */
+/** Tests restores. Each test gets a new broker, as a restore requires. */
 @Tag("faults")
 class LogImportIT {
+    private static final LogId LOG = new LogId(6, "old");
+
+    /** The truncated offsets of each partition. */
+    private static final long START = 750_000;
+
     @TempDir private Path directory;
     private TestBroker broker;
 
@@ -43,47 +67,77 @@ class LogImportIT {
         broker.close();
     }
 
-    /** Imports into existing empty topics, as after {@code topics create}. */
+    /** Restores into existing empty topics, as after {@code topics create}. */
     @Test
-    void anImportKeepsOffsetsAndTimes() throws Exception {
-        SampleExport export =
-                new SampleExport(new DirectoryBackupStore(directory.resolve("export")));
-        var _ = export.add(1, true, commands(0, 500));
-        var _ = export.add(2, true, commands(500, 1_000));
-        var _ = importLog();
-        List<Long> times = new ArrayList<>();
-        try (Consumer<byte[], byte[]> consumer = broker.reader(Topics.OBJECT_COMMANDS, 4)) {
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> {
-                        consumer.poll(Duration.ofMillis(200))
-                                .forEach(record -> times.add(record.timestamp()));
-                        return times.size() >= 1_000;
-                    });
+    void aRestoreKeepsOffsetsAndTimesAndContinuesFromTheCheckpoint() throws Exception {
+        List<LoggedRecord> first = new ArrayList<>(commands(0, 500));
+        first.add(event(3, 7, START + 1));
+        first.add(event(0, 7, START + 2));
+        List<LoggedRecord> second = new ArrayList<>(commands(500, 1_000));
+        second.add(event(0, 9, START + 200)); // after a transaction marker
+        var _ = steps().add(1, true, first);
+        var _ = steps().add(2, true, second);
+        String events = Topics.OBJECT_EVENTS.baseName();
+        var _ =
+                SampleExport.addCheckpoint(
+                        backup(),
+                        1,
+                        first,
+                        List.of(new StateRow(bytes("row"), bytes("value"))),
+                        Map.of("cyx-packer", Map.of(events, List.of(8L, -1L))));
+
+        assertThat(restore(root()).recoveryPointMs()).isEqualTo(2);
+
+        List<LoggedRecord> restored = new ArrayList<>();
+        IntStream.range(0, 4).forEach(p -> restored.addAll(read(Topics.OBJECT_COMMANDS.name(), p)));
+        assertThat(restored).containsExactlyInAnyOrderElementsOf(commands(0, 1_000));
+        List<LoggedRecord> restoredEvents = read(Topics.OBJECT_EVENTS.name(), 0);
+        assertThat(restoredEvents).hasSize(3).contains(first.getLast(), second.getLast());
+        assertThat(restoredEvents.get(1).value()).as("padding").isEqualTo(bytes(""));
+        assertThat(read("cyx-placement-objects-changelog", 0))
+                .extracting(LoggedRecord::offset, LoggedRecord::key, LoggedRecord::value)
+                .containsExactly(
+                        Tuple.tuple(0L, bytes("row"), bytes("value")),
+                        Tuple.tuple(
+                                1L,
+                                Bytes.copyOf(StoreKeys.emittedUpTo().get()),
+                                Bytes.copyOf(ByteBuffer.allocate(8).putLong(START + 200).array())));
+        assertThat(IntegrityView.read(broker.access()))
+                .isEqualTo(new IntegrityState(7, false, null));
+        try (Admin admin = Admin.create(broker.access().with(Map.of()))) {
+            assertThat(
+                            admin.listConsumerGroupOffsets("cyx-packer")
+                                    .partitionsToOffsetAndMetadata()
+                                    .get())
+                    .containsOnly(
+                            Map.entry(new TopicPartition(events, 0), new OffsetAndMetadata(8)));
         }
-        assertThat(times)
-                .containsExactlyInAnyOrderElementsOf(
-                        commands(0, 1_000).stream().map(LoggedRecord::timestampMs).toList());
-        assertThatThrownBy(this::importLog)
+        assertThatThrownBy(() -> restore(root()))
                 .isInstanceOf(OperatorException.class)
-                .hasMessageContaining("has 250 records");
+                .hasMessageContaining("can only be restored into new brokers");
     }
 
     @Test
-    void rejectsRemainsOfInterruptedImport() throws Exception {
-        SampleExport export =
-                new SampleExport(new DirectoryBackupStore(directory.resolve("export")));
-        var _ = export.add(1, true, commands(0, 500));
-        Path second =
-                directory
-                        .resolve("export")
-                        .resolve(export.add(2, true, commands(500, 1_000)).manifest().file());
-        byte[] original = Files.readAllBytes(second);
-        Files.delete(second);
-        assertThatThrownBy(this::importLog).hasMessageContaining("is missing");
-        Files.write(second, original);
-        assertThatThrownBy(this::importLog)
+    void rejectsDamageBeforeWritingAndTheRemainsOfAnInterruptedRestore() throws Exception {
+        var _ = steps().add(1, true, List.of(command(3, 0)));
+        String name = "steps/" + steps().add(2, true, List.of(command(3, 1))).manifest().file();
+        byte[] original = backup().files().find(name).orElseThrow();
+        backup().files().delete(name);
+        assertThatThrownBy(() -> restore(root()))
+                .hasMessageContainingAll("is missing", "Nothing was changed", "--accept-loss");
+
+        assertThat(backup().files().create(name, original)).isTrue();
+        Consumer<String> interrupt =
+                line -> {
+                    if (line.startsWith("restoring")) {
+                        throw new OperatorException("interrupted");
+                    }
+                };
+        assertThatThrownBy(() -> new LogRestore(broker.kafka(), interrupt).run(root()))
+                .hasMessageContaining("the restore failed: interrupted");
+        assertThatThrownBy(() -> restore(root()))
                 .isInstanceOf(OperatorException.class)
-                .hasMessageContaining("a previous import was interrupted")
+                .hasMessageContaining("a previous restore was interrupted")
                 .hasMessageContaining("delete their data directories");
         try (BrokerLink link = new BrokerLink(broker.kafkaWithShortWait())) {
             assertThatThrownBy(link::awaitTopics)
@@ -91,26 +145,67 @@ class LogImportIT {
         }
     }
 
-    private StepManifest importLog() throws Exception {
-        return new LogImport(
-                        broker.kafka(),
-                        new DirectoryBackupStore(directory.resolve("export")),
-                        _ -> {})
-                .run();
+    private LogRestore.Result restore(BackupStore source) throws Exception {
+        Logger log = LoggerFactory.getLogger(LogImportIT.class);
+        return new LogRestore(broker.kafka(), log::info).run(source);
     }
 
-    /** Returns commands spread round-robin over the partitions, with old timestamps. */
+    private List<LoggedRecord> read(String topic, int index) {
+        List<TopicPartition> partition = List.of(new TopicPartition(topic, index));
+        List<LoggedRecord> records = new ArrayList<>();
+        try (LogReader reader = new LogReader(broker.access(), Map.of())) {
+            reader.seek(reader.beginningOffsets(partition));
+            reader.readTo(
+                    reader.endOffsets(partition), record -> records.add(LogExport.logged(record)));
+        }
+        return records;
+    }
+
+    private SampleExport steps() {
+        return new SampleExport(backup().files().under("steps/"));
+    }
+
+    private LogBackup backup() {
+        return new LogBackup(root(), LOG);
+    }
+
+    private BackupStore root() {
+        return new DirectoryBackupStore(directory.resolve("export"));
+    }
+
+    /** Returns commands spread round-robin over the partitions. */
     private static List<LoggedRecord> commands(int from, int to) {
-        return IntStream.range(from, to)
-                .mapToObj(i ->
-                        new LoggedRecord(
-                                Topics.OBJECT_COMMANDS.name(),
-                                i % 4,
-                                i / 4,
-                                1_000_000L + i,
-                                Bytes.copyOf(new byte[] {1}),
-                                Bytes.copyOf(new byte[100]),
-                                List.of()))
-                .toList();
+        return IntStream.range(from, to).mapToObj(i -> command(i % 4, START + i / 4)).toList();
+    }
+
+    private static LoggedRecord command(int partition, long offset) {
+        return new LoggedRecord(
+                Topics.OBJECT_COMMANDS.baseName(),
+                partition,
+                offset,
+                1_000_000L + offset,
+                bytes("key"),
+                bytes("command"),
+                List.of());
+    }
+
+    private static LoggedRecord event(int partition, long offset, long command) {
+        String topic = Topics.OBJECT_EVENTS.baseName();
+        Headers headers = EventIds.of(Topics.OBJECT_COMMANDS.baseName(), partition, command, 0);
+        RecordMarker.add(headers, topic, bytes("event").toArray());
+        return new LoggedRecord(
+                topic,
+                partition,
+                offset,
+                1_000_000L,
+                bytes("key"),
+                bytes("event"),
+                Stream.of(headers.toArray())
+                        .map(header -> new LoggedHeader(header.key(), Bytes.copyOf(header.value())))
+                        .toList());
+    }
+
+    private static Bytes bytes(String text) {
+        return Bytes.copyOf(text.getBytes(StandardCharsets.UTF_8));
     }
 }

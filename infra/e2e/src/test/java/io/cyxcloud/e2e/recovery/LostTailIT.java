@@ -203,11 +203,45 @@ class LostTailIT {
         run(0, "log", "export", "--to", data.resolve("export").toString());
     }
 
+    @Test
+    @Order(6)
+    void aTruncatedLogIsReconciledFromItsCheckpoint() throws Exception {
+        cluster.close();
+        startCluster(true);
+        run(0, "log", "checkpoint", "--truncate");
+        try (TestBucketClient objects = objects()) {
+            putAll(objects, OTHER_BYTES);
+            Map<Path, Long> before = files.sizes("cyx.object-commands");
+            putAll(objects, OLD_BYTES);
+            cluster.roles().stop("broker");
+            files.truncate(before);
+            cluster.roles().start("broker");
+        }
+        awaitAlert();
+
+        assertThat(reconcile()).contains("continuing from checkpoints/");
+        assertAllHave(OTHER_BYTES);
+        run(0, "log", "checkpoint");
+        Path digests = report.resolveSibling("digests.json");
+        Files.writeString(digests, run(0, "state", "digest", "--json"));
+        String into = report.resolveSibling("replayed").toString();
+        assertThat(run(0, "replay", "--to", digests.toString(), "--into", into)).contains("equal");
+        assertThat(status()).doesNotContain("cyxcloud log reconcile");
+        String export = data.resolve("export").toString();
+        assertThat(run(0, "log", "export", "--to", export)).contains("copying checkpoint");
+        assertThat(Commands.output("log", "verify", "--from", export)).contains("a checkpoint");
+    }
+
     private void startCluster() throws Exception {
+        startCluster(false);
+    }
+
+    private void startCluster(boolean checkpoints) throws Exception {
         cluster =
                 TestCluster.start(
                         data,
                         "placement.horizon=" + HORIZON.toSeconds() + "s",
+                        "log.checkpoints=" + checkpoints,
                         "ingest.lease=30s",
                         "placement.unplacedRetention=40s");
     }

@@ -1,25 +1,19 @@
 package io.cyxcloud.e2e.recovery;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.object.ObjectBody.Inline;
-import io.cyxcloud.events.object.ObjectEvent;
-import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
-import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.server.backup.DirectoryBackupStore;
-import io.cyxcloud.server.backup.ManifestChain;
+import io.cyxcloud.server.clusterfiles.ClusterFiles;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.tools.archive.ExportSession;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.PathMatcher;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,28 +46,27 @@ class SalvageIT {
     private static final int SMALL = 50_000;
     private static final int SMALL_OBJECTS = 200;
     private static final int INLINE_MAX = 16 << 10;
-    private static final PathMatcher LOG_COPY =
-            FileSystems.getDefault().getPathMatcher("glob:**/" + "log-copy" + "/*");
 
     @TempDir private Path copy;
     private final Random random = new Random(7);
+    private final TestCluster cluster;
     private final Path data;
     private final S3AsyncClient s3;
 
     SalvageIT(TestCluster cluster, S3AsyncClient s3) {
+        this.cluster = cluster;
         this.data = cluster.directory();
         this.s3 = s3;
     }
 
     @Test
-    void salvagesBucketFromDisks() throws IOException {
+    void salvagesBucketFromDisks() throws Exception {
         s3.createBucket(b -> b.bucket(BUCKET)).join();
         byte[] old = put("twice");
         byte[] now = put("twice");
         byte[] parts = putMultipart("in parts");
         List<byte[]> small = putSmall();
-        awaitInLogCopies(SMALL_OBJECTS);
-        copyDisks();
+        copyDisksWithBackup();
         List<String> keys = new ArrayList<>(List.of("twice", "in parts"));
         IntStream.range(0, SMALL_OBJECTS).forEach(i -> keys.add(i + ""));
         s3.deleteObjects(b ->
@@ -187,48 +179,27 @@ class SalvageIT {
         return body;
     }
 
-    /** Waits until every node that keeps a log copy has all the commit events. */
-    private void awaitInLogCopies(int count) {
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> {
-                    List<Path> copies = logCopies();
-                    assertThat(copies).hasSize(3);
-                    for (Path copy : copies) {
-                        assertThat(committed(copy)).isEqualTo(count);
-                    }
-                });
-    }
-
-    private List<Path> logCopies() throws IOException {
-        try (Stream<Path> tree = Files.walk(data.resolve("nodes"), 3)) {
-            return tree.filter(LOG_COPY::matches).toList();
+    /** Copies the disks while they hold a backup of the log, which this cluster does not write. */
+    private void copyDisksWithBackup() throws Exception {
+        CyxConfig config = cluster.roles().operatorConfig().load();
+        try (ProcessContext context = ProcessContext.connect(config, false, _ -> {});
+                ClusterFiles files = ClusterFiles.open(config, context, context.metadata(config));
+                ExportSession export =
+                        new ExportSession(cluster.kafka(), files, files, _ -> {}, _ -> {})) {
+            try {
+                assertThat(export.run(false)).isPresent();
+                copyDisks();
+            } finally {
+                for (String name : files.list("logs/")) {
+                    files.delete(name);
+                }
+            }
         }
-    }
-
-    private static long committed(Path copy) throws IOException {
-        AvroCodec<ObjectEvent> codec = AvroCodec.forEvents(ObjectEvent.class);
-        LongAdder count = new LongAdder();
-        ManifestChain chain = new ManifestChain(new DirectoryBackupStore(copy));
-        chain.scan(
-                chain.lastConsistent(),
-                (_, records) ->
-                        records.stream()
-                                .filter(r -> r.topic().equals(Topics.OBJECT_EVENTS.name()))
-                                .map(r -> codec.decode(requireNonNull(r.value()).toArray()))
-                                .filter(SalvageIT::isSmall)
-                                .forEach(_ -> count.increment()));
-        return count.sum();
-    }
-
-    private static boolean isSmall(ObjectEvent event) {
-        return event instanceof ObjectCommitted committed
-                && committed.version().userMetadata().containsKey("colour")
-                && committed.version().body() instanceof Inline;
     }
 
     /** Copies the disks while the nodes run, which gives the state after a power cut. */
     private void copyDisks() {
-        // Background work of earlier tests may add or rename log copy files during an attempt.
+        // Background work of earlier tests may add or delete segments during an attempt.
         await().atMost(TIMEOUT)
                 .ignoreException(UncheckedIOException.class)
                 .until(() -> {
@@ -244,9 +215,7 @@ class SalvageIT {
     private List<Path> diskFiles() throws IOException {
         try (Stream<Path> tree = Files.walk(data.resolve("nodes"))) {
             return tree.filter(Files::isRegularFile)
-                    .filter(file ->
-                            file.toString().endsWith(".seg")
-                                    || file.toString().contains("log-copy"))
+                    .filter(file -> file.toString().endsWith(".seg"))
                     .toList();
         }
     }

@@ -67,7 +67,6 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
                     Long.MAX_VALUE, new DiskMaintenanceConfig(100, 1, NEVER, 1, NEVER, NEVER));
 
     private final SortedMap<NodeId, ShardEngine> disks = new TreeMap<>();
-    private final List<Path> directories = new ArrayList<>();
     private final ExecutorService readers = Executors.newFixedThreadPool(READS_MAX);
 
     /**
@@ -134,7 +133,6 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     }
 
     private void add(Path directory, Consumer<String> progress) {
-        directories.add(directory);
         try {
             NodeId id = new NodeId("disk-" + disks.size());
             disks.put(id, ShardEngine.open(directory, NO_MAINTENANCE));
@@ -145,11 +143,6 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
 
     public int count() {
         return disks.size();
-    }
-
-    /** Returns the directories of all disks, including the skipped ones. */
-    public List<Path> directories() {
-        return List.copyOf(directories);
     }
 
     /**

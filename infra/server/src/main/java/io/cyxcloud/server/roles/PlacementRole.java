@@ -154,6 +154,8 @@ final class PlacementRole {
             service.serveArchive(new FileArchive(files), ArchiveReaders::mayRead);
             context.startup().await(service::startupProgress);
             if (config.log().checkpoints()) {
+                parts.add(
+                        new EmptyLogGuard(context.kafka(), files.nodeFiles(), context::roleFailed));
                 startCheckpoints(config, context, service, files, parts);
             }
         } catch (IOException | InterruptedException | RuntimeException e) {

@@ -3,13 +3,18 @@ package io.cyxcloud.server.backup;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.events.log.StateRow;
 import io.cyxcloud.server.backup.ManifestChain.Link;
+import io.cyxcloud.server.backup.core.BackupFile;
+import io.cyxcloud.server.backup.core.CheckpointManifest;
 import io.cyxcloud.server.backup.core.StepManifest;
+import io.cyxcloud.server.backup.core.StoreImage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
 
 /** Writes export steps from synthetic records. */
 public final class SampleExport {
@@ -26,13 +31,7 @@ public final class SampleExport {
     /** Adds a step. Reusing a step number simulates a conflicting writer. */
     public Link add(long number, boolean consistent, List<LoggedRecord> records)
             throws IOException {
-        byte[] file;
-        try (ContainerFile<LoggedRecord> container = new ContainerFile<>(CODEC)) {
-            for (LoggedRecord record : records) {
-                container.add(record);
-            }
-            file = container.finish();
-        }
+        byte[] file = file(CODEC, records);
         String digest = ManifestChain.digest(file);
         Link before = number == 1 ? null : chain.read(number - 1);
         StepManifest manifest =
@@ -51,6 +50,50 @@ public final class SampleExport {
                         ends(before == null ? Map.of() : before.manifest().endOffsets(), records));
         var _ = archive.create(manifest.file(), file);
         return chain.add(manifest);
+    }
+
+    /**
+     * Adds a checkpoint at an existing step.
+     *
+     * @param records its records, which begin at the start offsets
+     * @param objectRows the rows of partition 0 of the object store
+     */
+    public static CheckpointManifest addCheckpoint(
+            LogBackup backup,
+            long step,
+            List<LoggedRecord> records,
+            List<StateRow> objectRows,
+            Map<String, Map<String, List<Long>>> groupOffsets)
+            throws IOException {
+        Map<String, List<Long>> ends = backup.steps().read(step).manifest().endOffsets();
+        Map<TopicPartition, Long> starts = Offsets.byPartition(ends);
+        for (LoggedRecord record : records) {
+            starts.merge(
+                    new TopicPartition(record.topic(), record.partition()),
+                    record.offset(),
+                    Math::min);
+        }
+        BackupFile rows = backup.add(step, file(LogBackup.ROWS, objectRows), objectRows.size());
+        CheckpointManifest manifest =
+                new CheckpointManifest(
+                        StepManifest.FORMAT,
+                        step,
+                        step,
+                        step,
+                        List.of(new StoreImage("objects", 0, 0, List.of(rows))),
+                        Offsets.byTopic(starts),
+                        ends,
+                        List.of(backup.add(step, file(CODEC, records), records.size())),
+                        groupOffsets);
+        var _ = backup.add(manifest);
+        return manifest;
+    }
+
+    private static <T extends Record> byte[] file(AvroCodec<T> codec, List<T> entries) {
+        try (ContainerFile<T> container = new ContainerFile<>(codec)) {
+            entries.forEach(container::add);
+            return container.finish();
+        }
     }
 
     private static Map<String, List<Long>> ends(

@@ -53,7 +53,8 @@ import org.apache.kafka.common.TopicPartitionInfo;
  *
  * <p>It pauses the metadata instances, replaces the derived topics and changelogs, and lets the
  * instances fold the source topics again: from their beginning, or from a checkpoint if they are
- * truncated. It deletes no source record and no shard, so it can be repeated after an interruption at any step. Blocking; for one thread.
+ * truncated. It deletes no source record and no shard, so it can be repeated after an interruption
+ * at any step. Blocking; for one thread.
  */
 public final class LogReconciliation implements AutoCloseable {
 
@@ -158,8 +159,7 @@ public final class LogReconciliation implements AutoCloseable {
                 PartitionLeaders.awaitEndOffsets(admin, List.of(changelog)).keySet();
         for (TopicPartition partition : partitions) {
             progress.accept("comparing " + partition + " with the placements");
-            List<ChunkPlaced> lost =
-                    LostPlacements.find(kafka, partition, partitions.size(), base);
+            List<ChunkPlaced> lost = LostPlacements.find(kafka, partition, partitions.size(), base);
             if (!lost.isEmpty()) {
                 append(
                         Topics.PLACEMENTS,

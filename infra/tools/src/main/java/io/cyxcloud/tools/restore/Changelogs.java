@@ -25,7 +25,9 @@ final class Changelogs {
     /** Returns the name of a store's changelog on the brokers. */
     static String name(String store) {
         return DerivedTopics.changelog(
-                isMetadata(store) ? PlacementService.applicationId() : RepairService.applicationId(),
+                isMetadata(store)
+                        ? PlacementService.applicationId()
+                        : RepairService.applicationId(),
                 store);
     }
 

@@ -107,7 +107,8 @@ public final class LogRestore {
                             .formatted(Instant.ofEpochMilli(plan.recoveryPointMs()), plan.loss());
             if (!acceptLoss) {
                 throw new OperatorException(
-                        loss + ". Nothing was changed. Use --accept-loss to restore up to that time");
+                        loss
+                                + ". Nothing was changed. Use --accept-loss to restore up to that time");
             }
             progress.accept(loss);
         }
@@ -201,7 +202,9 @@ public final class LogRestore {
         }
     }
 
-    /** Topics that are not backed up get the count of the restored topics that they are read with. */
+    /**
+     * Topics that are not backed up get the count of the restored topics that they are read with.
+     */
     private static Map<Topic<?>, Integer> partitionCounts(RestorePlan plan) {
         Map<String, List<Long>> unknown = new HashMap<>(plan.endOffsets());
         Map<Topic<?>, Integer> counts = new HashMap<>();

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -135,7 +136,10 @@ public final class LogWriter implements AutoCloseable {
                     });
             long upTo = commands.map(emitted::get).orElse(-1L);
             if (upTo >= 0) {
-                sendRow(changelog, emittedKey, ByteBuffer.allocate(Long.BYTES).putLong(upTo).array());
+                sendRow(
+                        changelog,
+                        emittedKey,
+                        ByteBuffer.allocate(Long.BYTES).putLong(upTo).array());
             }
         }
     }

@@ -64,10 +64,11 @@ public final class NodeBackup implements BackupStore, AutoCloseable {
         NodeLocation unknown = new NodeLocation("unknown", "unknown");
         List<NodeInfo> nodes = new ArrayList<>();
         new TreeMap<>(endpoints)
-                .forEach((id, at) -> nodes.add(new NodeInfo(id, unknown, at, 0, NodeHealth.HEALTHY)));
+                .forEach((id, at) ->
+                        nodes.add(new NodeInfo(id, unknown, at, 0, NodeHealth.HEALTHY)));
         ClusterMap map = new ClusterMap(1, nodes);
-        return new NodeBackup(resources ->
-                NodeFiles.ofNodes(client(config, resources), () -> map, keys(config)));
+        return new NodeBackup(
+                resources -> NodeFiles.ofNodes(client(config, resources), () -> map, keys(config)));
     }
 
     /** Reads from the disks of stopped nodes under the given directories. */
@@ -90,8 +91,8 @@ public final class NodeBackup implements BackupStore, AutoCloseable {
 
     /**
      * Returns the checkpoints of all logs, newest generation first. A restored log has the offsets
-     * of its predecessor, so it can use that log's checkpoints until it has its own. The caller must
-     * compare an image's anchors with the log.
+     * of its predecessor, so it can use that log's checkpoints until it has its own. The caller
+     * must compare an image's anchors with the log.
      */
     public CheckpointSource checkpoints() {
         return (store, partition) -> {

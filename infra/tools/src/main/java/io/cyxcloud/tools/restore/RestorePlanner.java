@@ -195,6 +195,8 @@ public final class RestorePlanner {
     }
 
     private static String describe(LogId id, long lastMs) {
-        return lastMs == 0 ? id.toString() : "%s (up to %s)".formatted(id, Instant.ofEpochMilli(lastMs));
+        return lastMs == 0
+                ? id.toString()
+                : "%s (up to %s)".formatted(id, Instant.ofEpochMilli(lastMs));
     }
 }

@@ -56,12 +56,7 @@ final class RestoreTarget {
         requireNoState(existing);
         requireEmpty(existing, partitionCounts);
         setTimestampType(existing, _ -> TopicDefinition.CREATE_TIME);
-        createTopics(
-                List.of(
-                        new NewTopic(
-                                marker(),
-                                1,
-                                (short) config.replicationFactor())));
+        createTopics(List.of(new NewTopic(marker(), 1, (short) config.replicationFactor())));
         createTopics(
                 partitionCounts.entrySet().stream()
                         .filter(e -> !existing.contains(e.getKey().name()))

@@ -174,12 +174,16 @@ final class LoggedObjects implements AutoCloseable {
         for (Map.Entry<Long, FoundVersion> entry : bySequence) {
             FoundVersion found = entry.getValue();
             long atMs = latestMs.merge(found.toString(), found.timestampMs(), Math::max);
-            versions.add(new FoundVersion(found.origin(), found.storageClass(), found.body(), atMs));
+            versions.add(
+                    new FoundVersion(found.origin(), found.storageClass(), found.body(), atMs));
         }
         for (StoredVersions.ErasedKey erased : stored.erasedKeys()) {
             if (!erased.bucket().equals(SystemBucket.ID)) {
                 known.addErasure(
-                        names.get(erased.bucket()), erased.key(), erased.atMs(), erased.remaining());
+                        names.get(erased.bucket()),
+                        erased.key(),
+                        erased.atMs(),
+                        erased.remaining());
             }
         }
     }

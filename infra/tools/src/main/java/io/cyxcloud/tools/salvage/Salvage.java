@@ -111,11 +111,11 @@ public final class Salvage implements AutoCloseable {
         try (LoggedObjects logged = LoggedObjects.read(backup, progress)) {
             List<FoundVersion> small = logged.versions();
             packed = scanner.packed();
-            List<FoundVersion> inPacks =
-                    packed.versions(logged.known()::isInline);
+            List<FoundVersion> inPacks = packed.versions(logged.known()::isInline);
             List<FoundVersion> others = new ArrayList<>(small);
             others.addAll(inPacks);
-            List<FoundObject> objects = select(selection, withoutErased(FoundObject.of(streams, others), logged));
+            List<FoundObject> objects =
+                    select(selection, withoutErased(FoundObject.of(streams, others), logged));
             progress.accept(
                     "found %,d objects in %,d streams, %,d pack entries and %,d bodies in the log"
                             .formatted(
@@ -156,8 +156,7 @@ public final class Salvage implements AutoCloseable {
                 .toList();
     }
 
-    private void restore(
-            List<FoundObject> objects, LoggedObjects logged, SalvageTarget target) {
+    private void restore(List<FoundObject> objects, LoggedObjects logged, SalvageTarget target) {
         try (ExecutorService workers =
                 Executors.newFixedThreadPool(PARALLELISM, Thread.ofVirtual().factory())) {
             objects.forEach(object ->
@@ -167,8 +166,7 @@ public final class Salvage implements AutoCloseable {
         }
     }
 
-    private void restore(
-            FoundVersion version, LoggedObjects logged, SalvageTarget target) {
+    private void restore(FoundVersion version, LoggedObjects logged, SalvageTarget target) {
         Path file = target.scratch().resolve("." + UUID.randomUUID() + ".part");
         try {
             switch (version.body()) {
@@ -177,9 +175,7 @@ public final class Salvage implements AutoCloseable {
                 case Inline body ->
                         Files.write(
                                 file,
-                                inlineBodies
-                                        .with(key(version))
-                                        .decrypt(logged.withBytes(body)));
+                                inlineBodies.with(key(version)).decrypt(logged.withBytes(body)));
             }
             target.store(version, file);
             versions.increment();
