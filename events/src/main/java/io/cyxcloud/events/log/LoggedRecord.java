@@ -1,6 +1,7 @@
 package io.cyxcloud.events.log;
 
 import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.value.Bytes;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,11 @@ public record LoggedRecord(
      */
     public <T> Optional<T> read(RecordDecoder<T> decoder) {
         return decoder.read(partition, offset, array(key), array(value), kafkaHeaders());
+    }
+
+    /** Returns the record as a consumer of this process would receive it. */
+    public ConsumerRecord<byte[], byte[]> toConsumerRecord() {
+        return toConsumerRecord(TopicPrefix.add(topic));
     }
 
     /** Returns the record as a consumer of the topic with this name on the brokers receives it. */
