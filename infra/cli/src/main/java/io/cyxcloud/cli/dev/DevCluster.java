@@ -4,8 +4,6 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.warmup.KernelWarmup;
 import io.cyxcloud.placement.projection.LocalPostgres;
-import io.cyxcloud.server.backup.BackupStore;
-import io.cyxcloud.server.backup.core.StepManifest;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.clusterfiles.OfflineDisks;
 import io.cyxcloud.server.config.ConfigLoader;
