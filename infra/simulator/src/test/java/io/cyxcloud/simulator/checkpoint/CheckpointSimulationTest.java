@@ -13,7 +13,7 @@ class CheckpointSimulationTest {
     @Test
     void crashesPausesAndDamageLoseNothing() {
         long seed = Seeds.next();
-        for (int run = 0; run < Integer.getInteger("runs", 10); run++) {
+        for (int run = 0; run < Integer.getInteger("seeds", 10); run++) {
             CheckpointSimulation.Outcome outcome = CheckpointSimulation.run(seed + run, OPERATIONS);
             assertThat(outcome.checkpoints()).isPositive();
             assertThat(outcome.damaged()).isPositive();
