@@ -87,13 +87,24 @@ public final class BrokerOptions {
         return config.loader();
     }
 
+    /**
+     * Loads the configuration, keeping its wait limit, for a command that may precede the brokers.
+     */
+    public CyxConfig loadWithConfiguredWait() {
+        return loader(DevDirectory.operator(data)).load();
+    }
+
     /** Returns a configuration loader that uses the gateway's certificate. */
     ConfigLoader gatewayLoader(String command) {
         return loader(command, DevDirectory.gateway(data));
     }
 
     private ConfigLoader loader(String command, TlsFiles certificate) {
-        ConfigLoader loader = config.loader().set("kafka.waitMax", "5s", command);
+        return loader(certificate).set("kafka.waitMax", "5s", command);
+    }
+
+    private ConfigLoader loader(TlsFiles certificate) {
+        ConfigLoader loader = config.loader();
         DevPorts.read(data).ifPresent(ports -> preset(loader, ports, certificate));
         if (bootstrap != null) {
             loader.set("kafka.bootstrapServers", bootstrap, "--bootstrap");

@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.setup;
 
+import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.cli.options.ConfigOptions;
 import io.cyxcloud.events.codec.RegistryUnavailableException;
 import io.cyxcloud.events.codec.SchemaBundle;
@@ -51,8 +52,8 @@ public final class TopicsCommand {
             description =
                     "Create missing topics, and publish this version's schemas for running"
                             + " processes of earlier versions.")
-    int create(@Mixin ConfigOptions config) throws InterruptedException {
-        CyxConfig.Kafka kafka = config.loader().load().kafka();
+    int create(@Mixin BrokerOptions options) throws InterruptedException {
+        CyxConfig.Kafka kafka = options.loadWithConfiguredWait().kafka();
         try (BrokerLink broker = new BrokerLink(kafka)) {
             broker.awaitBroker();
             List<String> created = broker.createTopics();
@@ -79,10 +80,10 @@ public final class TopicsCommand {
             name = "list",
             description = "List the required topics and whether each exists on the brokers.")
     int list(
-            @Mixin ConfigOptions config,
+            @Mixin BrokerOptions options,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException {
-        try (BrokerLink broker = new BrokerLink(config.loader().load().kafka())) {
+        try (BrokerLink broker = new BrokerLink(options.awaitBroker("topics").kafka())) {
             Map<Topic<?>, Integer> counts = broker.partitionCounts();
             List<TopicRow> rows =
                     Topics.ALL.stream()
