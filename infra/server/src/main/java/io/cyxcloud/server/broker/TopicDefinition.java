@@ -138,7 +138,7 @@ public final class TopicDefinition {
     }
 
     /** Returns the settings that all topics and changelogs share. */
-    static Map<String, String> commonSettings(int replicas) {
+    public static Map<String, String> commonSettings(int replicas) {
         return Map.of(
                 // derived records carry their source's broker timestamp, even if that broker's
                 // clock was ahead

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -25,7 +26,7 @@ final class Changelogs {
     /** Returns the name of a store's changelog on the brokers. */
     static String name(String store) {
         return DerivedTopics.changelog(
-                isMetadata(store)
+                kind(store).isPresent()
                         ? PlacementService.applicationId()
                         : RepairService.applicationId(),
                 store);
@@ -48,15 +49,18 @@ final class Changelogs {
     }
 
     private static Map<String, String> settings(String store, int replicas) {
-        Map<String, String> settings =
-                new HashMap<>(TopicDefinition.settings(Topics.STREAM_EVENTS, replicas));
-        if (!isMetadata(store)) {
-            settings.put("cleanup.policy", "compact");
-        }
+        Map<String, String> settings = new HashMap<>(TopicDefinition.commonSettings(replicas));
+        settings.put(TopicDefinition.TIMESTAMP_TYPE, TopicDefinition.CREATE_TIME);
+        settings.putAll(
+                kind(store)
+                        .map(AggregateKind::changelogSettings)
+                        .orElse(Topics.COMPACTED_SETTINGS));
         return settings;
     }
 
-    private static boolean isMetadata(String store) {
-        return Stream.of(AggregateKind.values()).anyMatch(kind -> kind.store().equals(store));
+    private static Optional<AggregateKind> kind(String store) {
+        return Stream.of(AggregateKind.values())
+                .filter(kind -> kind.store().equals(store))
+                .findFirst();
     }
 }
