@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
@@ -15,6 +16,7 @@ import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +28,20 @@ class FoldProcessorTest {
     private final ServedPartitions served = new ServedPartitions();
     private final FoldTask task;
     private long soughtOffset;
+    private long beginning;
+
+    private final class Seek implements SourceSeek {
+        @Override
+        public boolean seek(TopicPartition source, long offset) {
+            soughtOffset = offset;
+            return true;
+        }
+
+        @Override
+        public long beginning(TopicPartition source) {
+            return beginning;
+        }
+    }
 
     FoldProcessorTest(@TempDir Path directory) {
         task =
@@ -33,13 +49,7 @@ class FoldProcessorTest {
                         directory,
                         () ->
                                 PlacementTopology.processor(
-                                        AggregateKind.OBJECTS,
-                                        served,
-                                        LIMITS,
-                                        (_, offset) -> {
-                                            soughtOffset = offset;
-                                            return true;
-                                        }),
+                                        AggregateKind.OBJECTS, served, LIMITS, new Seek()),
                         AggregateKind.OBJECTS,
                         0,
                         List.of(log));
@@ -102,6 +112,37 @@ class FoldProcessorTest {
     void aCommandNeverGetsTheReplyOfALostCommandAtTheSameOffset() {
         assertThat(served.object(0).open().outcome(2, Given.command(12))).isPresent();
         assertThat(served.object(0).open().outcome(2, Given.command(22))).isEmpty();
+    }
+
+    @Test
+    void aTaskThatTruncationHasOvertakenFailsWithoutAFinding() {
+        append(13, 14);
+        beginning = 4;
+        task.read[0] = 4;
+
+        assertThatThrownBy(task::drain).hasMessageContaining("truncated beyond offset 2");
+        assertThat(has(14)).isFalse();
+        assertThat(served.evidence().finding()).isEmpty();
+    }
+
+    @Test
+    void anEmptyStoreDoesNotFoldATruncatedLog(@TempDir Path directory) {
+        ServedPartitions other = new ServedPartitions();
+        FoldTask empty =
+                new FoldTask(
+                        directory,
+                        () ->
+                                PlacementTopology.processor(
+                                        AggregateKind.OBJECTS, other, LIMITS, new Seek()),
+                        AggregateKind.OBJECTS,
+                        0,
+                        List.of(log));
+        beginning = 1;
+        empty.read[0] = 1;
+        empty.drain();
+
+        assertThat(other.evidence().finding().orElseThrow()).contains("its store is empty");
+        assertThat(other.object(0).version(Given.BUCKET, "key12", null)).isNull();
     }
 
     private void assertStopped() {
