@@ -96,7 +96,7 @@ class LostTailIT {
         }
         cluster.close();
         long overwrittenMs = System.currentTimeMillis();
-        DirectoryTree.delete(data.resolve("state")); // as after kill -9
+        DirectoryTree.delete(data.resolve("state"));
         files.truncate(before);
         startCluster();
 

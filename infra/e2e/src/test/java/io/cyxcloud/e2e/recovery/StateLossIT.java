@@ -5,6 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.log.LogReader;
+import io.cyxcloud.placement.integrity.DerivedTopics;
+import io.cyxcloud.placement.server.PlacementService;
+import io.cyxcloud.server.checkpoint.CheckpointContext;
+import io.cyxcloud.server.checkpoint.CheckpointLoop;
+import io.cyxcloud.server.clusterfiles.ClusterFiles;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
@@ -27,7 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /**
- * Checks that the state stores are rebuilt from the log, with the same listings and the same bytes.
+ * Checks that the state stores are rebuilt from a checkpoint and the tail of a truncated log, with
+ * the same listings and the same bytes.
  */
 @Tag("faults")
 class StateLossIT {
@@ -53,7 +62,6 @@ class StateLossIT {
                 objects.put(key, size);
                 written.put(key, size);
             }
-            before = objects.keys();
             assertThat(users(data, "create", "alice")).contains("created alice");
             assertThat(users(data, "key", "create", "alice")).contains("aws_secret_access_key");
             ProjectionScenario tables = new ProjectionScenario(data);
@@ -63,6 +71,12 @@ class StateLossIT {
             tables.resetTables();
             assertReplayMatchesLiveState(data, directory);
             assertReplayToTimeMatches(data, directory, then, digestsThen);
+            truncateLog(cluster, directory.resolve("sort"));
+            objects.put("tail", 30_000);
+            written.put("tail", 30_000);
+            objects.delete("dir1/object 1");
+            written.remove("dir1/object 1");
+            before = objects.keys();
         }
         assertThat(before).containsExactlyInAnyOrderElementsOf(written.keySet());
         delete(data.resolve("state"));
@@ -79,6 +93,33 @@ class StateLossIT {
             written.put("afterwards", 70_000);
             new ProjectionScenario(data).awaitObjects("state", written);
             new ProjectionScenario(data).awaitNoLag();
+        }
+    }
+
+    /** Runs a checkpoint leader only now, because its files would change the digests above. */
+    private static void truncateLog(TestCluster cluster, Path sortDir) throws Exception {
+        CyxConfig config = cluster.roles().configuration("placement").load();
+        try (ProcessContext process = ProcessContext.connect(config, true, _ -> {});
+                ClusterFiles files = ClusterFiles.open(config, process, process.metadata(config));
+                CheckpointLoop _ =
+                        CheckpointLoop.start(
+                                new CheckpointContext(
+                                        config.log(),
+                                        process.kafka(),
+                                        process.foregroundLog(),
+                                        files,
+                                        sortDir),
+                                () -> true,
+                                List.of());
+                LogReader reader = new LogReader(cluster.kafka(), Map.of())) {
+            String data = cluster.directory().toString();
+            var _ = stdout("log", "checkpoint", "--truncate", "--timeout", "300", "--data", data);
+            for (String store : List.of("buckets", "objects", "chunks", "identity")) {
+                String changelog = DerivedTopics.changelog(PlacementService.applicationId(), store);
+                assertThat(reader.beginningOffsets(reader.partitions(changelog)).values())
+                        .as(changelog)
+                        .anyMatch(start -> start > 0);
+            }
         }
     }
 

@@ -130,8 +130,8 @@ class StoreRestartIT {
 
         // A standby without local state waits for a checkpoint, instead of starting empty.
         Instance second = new Instance("second");
-        await("the standby to report its delay").until(() -> second.stores.delay().isPresent());
-        assertThat(second.stores.delay().orElseThrow()).contains("truncated", "nodes are down");
+        await("the standby to report its delay")
+                .until(() -> second.stores.delay().orElse("").contains("the nodes are down"));
         checkpoints = checkpoint();
         await("the standby to load the checkpoint").until(() -> second.holds("a secret"));
 

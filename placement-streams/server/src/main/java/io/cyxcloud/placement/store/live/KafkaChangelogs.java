@@ -21,7 +21,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** The changelogs on real brokers. Its clients connect on first use. */
+/** The changelogs on real brokers. */
 public final class KafkaChangelogs implements Changelogs {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -66,6 +66,7 @@ public final class KafkaChangelogs implements Changelogs {
             }
             var _ = cursor.open(changelog);
             ConsumerRecord<byte[], byte[]> record = cursor.at(offset);
+            requireRetained(cursor, changelog, offset);
             return record == null
                     ? OptionalInt.empty()
                     : OptionalInt.of(ChangelogPosition.checksum(record.key(), record.value()));
@@ -81,6 +82,7 @@ public final class KafkaChangelogs implements Changelogs {
         try (RecordCursor committed = RecordCursor.committed(kafka, TIMEOUT)) {
             long stableEnd = committed.open(changelog);
             ConsumerRecord<byte[], byte[]> next = committed.from(from);
+            requireRetained(committed, changelog, from);
             return (next == null ? stableEnd : next.offset()) >= to;
         } catch (KafkaException e) {
             throw new IOException("cannot read " + changelog + ": " + e.getMessage(), e);
@@ -97,6 +99,14 @@ public final class KafkaChangelogs implements Changelogs {
             }
         } finally {
             cursorLock.unlock();
+        }
+    }
+
+    /** A cursor skips truncated offsets, which must not be taken for offsets without a record. */
+    private static void requireRetained(RecordCursor cursor, TopicPartition changelog, long offset)
+            throws IOException {
+        if (offset < cursor.beginning()) {
+            throw new IOException(changelog + " has been truncated past offset " + offset);
         }
     }
 
