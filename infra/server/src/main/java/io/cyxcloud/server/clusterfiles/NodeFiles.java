@@ -4,6 +4,7 @@ import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.object.StreamLabel;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.ingest.keys.KeyRing;
@@ -38,7 +39,8 @@ import java.util.function.ToIntFunction;
  * the newest is used.
  *
  * <p>A result that depends on unreachable nodes is an {@link IOException}, and so is a wrong key
- * file.
+ * file. The exception is {@link #list} while a minority of five or more nodes is unreachable: it
+ * omits a file whose nodes are all down, unless the view is {@link #exhaustive}.
  */
 public final class NodeFiles implements BackupStore, AutoCloseable {
     private static final int LABEL_READS_MAX = 16;
@@ -55,10 +57,17 @@ public final class NodeFiles implements BackupStore, AutoCloseable {
     private final ShardInventory inventory;
     private final KeyRing keys;
     private final Runnable onClose;
+    private final boolean exhaustive;
     private final Map<StreamId, LabelledChunk> labels =
             Collections.synchronizedMap(BoundedMaps.lru(CACHED_LABELS_MAX));
 
     NodeFiles(ShardInventory inventory, KeyRing keys, Runnable onClose) {
+        this(inventory, keys, onClose, false);
+    }
+
+    private NodeFiles(
+            ShardInventory inventory, KeyRing keys, Runnable onClose, boolean exhaustive) {
+        this.exhaustive = exhaustive;
         this.inventory = inventory;
         this.keys = keys;
         this.onClose = onClose;
@@ -83,6 +92,14 @@ public final class NodeFiles implements BackupStore, AutoCloseable {
         return new NodeFiles(disks.inventory(), keys, () -> {});
     }
 
+    /**
+     * Returns a view whose listings fail if the unreachable nodes could hold a whole file. A
+     * recovery needs that, because it takes the last listed step for the end of the log.
+     */
+    public NodeFiles exhaustive() {
+        return new NodeFiles(inventory, keys, onClose, true);
+    }
+
     @Override
     public Optional<byte[]> find(String name) throws IOException {
         return read(name, 1).stream().findFirst();
@@ -99,7 +116,11 @@ public final class NodeFiles implements BackupStore, AutoCloseable {
     @Override
     public List<String> list(String prefix) throws IOException {
         RangeListing listing = listing(FileStreamIds.ofPrefix(prefix));
-        listing.requireCoverage();
+        if (exhaustive) {
+            listing.requireCoverage();
+        } else {
+            listing.requireLikelyCoverage();
+        }
         Writes writes = writes(listing);
         // A stream that cannot have reached its write quorum is an unfinished write.
         requireNoneHidden(listing, writes.unreadable(), RedundancyScheme::writeQuorum);
@@ -163,7 +184,13 @@ public final class NodeFiles implements BackupStore, AutoCloseable {
             }
         }
         listing.requireCoverage();
-        requireNoneHidden(listing, listing.streams(), RedundancyScheme::readQuorum);
+        // The stream is known to exist, even if no node has listed a shard of it.
+        StorageClass storageClass = FileStreamIds.storageClass(manifest.stream()).orElseThrow();
+        List<StreamShards> streams =
+                listing.streams().isEmpty()
+                        ? List.of(new StreamShards(manifest.stream(), storageClass, List.of()))
+                        : listing.streams();
+        requireNoneHidden(listing, streams, RedundancyScheme::readQuorum);
         return Optional.empty();
     }
 

@@ -92,11 +92,21 @@ record RangeListing(List<StreamShards> streams, int nodeCount, Map<NodeId, Strin
     }
 
     /**
-     * Checks that every file has a shard on a node that responded. That is certain with up to four
-     * unreachable nodes. With more, it is assumed while a majority responds, because placement
-     * spreads each chunk over datacenters and racks.
+     * Checks that every file has a shard on a node that responded, which is certain with up to four
+     * unreachable nodes.
      */
     void requireCoverage() throws IOException {
+        requireLikelyCoverage();
+        if (unreachable.size() >= WRITE_QUORUM_MIN) {
+            throw outage();
+        }
+    }
+
+    /**
+     * Like {@link #requireCoverage}, but also accepts that only a majority responds, as in a large
+     * cluster without one datacenter. The listing then lacks a file if all its nodes are down.
+     */
+    void requireLikelyCoverage() throws IOException {
         if (nodeCount == 0) {
             throw new IOException("cannot read the log's backup: no storage node is known yet");
         }

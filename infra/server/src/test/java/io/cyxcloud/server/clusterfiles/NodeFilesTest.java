@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyRing;
@@ -117,6 +118,21 @@ final class NodeFilesTest {
     }
 
     @Test
+    void reportsAnOutageOfAMinorityThatHoldsAWholeFile() throws IOException {
+        StreamId stream = nodes.write(keys, NAME, StorageClass.COMPACT, content);
+        StreamManifest manifest = manifest();
+        nodes.lose(stream, 2);
+        nodes.down.addAll(nodes.nodes.subList(2, 6));
+        assertThatThrownBy(() -> files().content(manifest)).isInstanceOf(IOException.class);
+
+        nodes.down.addAll(nodes.nodes.subList(0, 2));
+        assertThatThrownBy(() -> files().find(NAME)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> files().exhaustive().list("logs/"))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("6 of 14 storage nodes do not respond");
+    }
+
+    @Test
     void reportsAWrongKeyFileInsteadOfDamage() throws IOException {
         var _ = nodes.write(keys, NAME, STANDARD, content);
         KeyRing wrong = FileKeyProvider.open(directory.resolve("other.key"));
@@ -146,6 +162,11 @@ final class NodeFilesTest {
 
     private NodeFiles files() {
         return new NodeFiles(nodes, keys, () -> {});
+    }
+
+    private StreamManifest manifest() throws IOException {
+        RangeListing listing = files().listing(FileStreamIds.ofName(NAME));
+        return files().writes(listing).complete().getFirst().manifest();
     }
 
     private byte[] bytes(int count) {

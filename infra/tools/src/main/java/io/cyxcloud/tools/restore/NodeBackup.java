@@ -59,7 +59,7 @@ public final class NodeBackup implements BackupStore, AutoCloseable {
         });
     }
 
-    /** Reads from the given running nodes, without a log. */
+    /** Reads from the given running nodes, without a log. At most four may be unreachable. */
     public static NodeBackup ofNodes(CyxConfig config, Map<NodeId, NodeEndpoint> endpoints) {
         NodeLocation unknown = new NodeLocation("unknown", "unknown");
         List<NodeInfo> nodes = new ArrayList<>();
@@ -67,8 +67,8 @@ public final class NodeBackup implements BackupStore, AutoCloseable {
                 .forEach((id, at) ->
                         nodes.add(new NodeInfo(id, unknown, at, 0, NodeHealth.HEALTHY)));
         ClusterMap map = new ClusterMap(1, nodes);
-        return new NodeBackup(
-                resources -> NodeFiles.ofNodes(client(config, resources), () -> map, keys(config)));
+        return new NodeBackup(resources ->
+                NodeFiles.ofNodes(client(config, resources), () -> map, keys(config)).exhaustive());
     }
 
     /** Reads from the disks of stopped nodes under the given directories. */
