@@ -109,7 +109,8 @@ public final class KeysCommand {
                             defaultValue = "0s",
                             description =
                                     "Delay before the new version is used, such as 1h. Distribute"
-                                            + " the file to every gateway within this time.")
+                                            + " the file to every gateway and metadata instance"
+                                            + " within this time.")
                     String after,
             @Parameters(
                             paramLabel = "NAME",
@@ -178,7 +179,8 @@ public final class KeysCommand {
                     }
                 });
         System.out.println(
-                "locked %s; gateways need ingest.keyPassphrase: %s".formatted(key.file, next));
+                "locked %s; gateways and metadata instances need ingest.keyPassphrase: %s"
+                        .formatted(key.file, next));
         return 0;
     }
 

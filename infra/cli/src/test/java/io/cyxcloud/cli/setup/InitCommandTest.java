@@ -46,6 +46,7 @@ class InitCommandTest {
     @Test
     void generatesSecretsAndKeepsThemOnRerun() throws IOException {
         assertThat(run("node:node-1", "gateway:gateway-1")).as(printed.toString()).isZero();
+        assertThat(printed.toString()).containsPattern("to metadata instances: .*master.key");
         var first = files();
         assertThat(first.keySet())
                 .contains(
