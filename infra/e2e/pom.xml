@@ -34,6 +34,8 @@
         <configuration>
           <!-- Child processes must use only their configuration file. One that inherits this variable finds no broker. -->
           <environmentVariables><CYXCLOUD_BROKER_PORT>0</CYXCLOUD_BROKER_PORT></environmentVariables>
+          <!-- Downloads other Kafka releases. -Dit.test runs it. -->
+          <excludes><exclude>**/ExternalKafkaIT.java</exclude><exclude>**/*$*</exclude></excludes>
         </configuration>
       </plugin>
     </plugins>

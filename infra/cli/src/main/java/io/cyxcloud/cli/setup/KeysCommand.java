@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.setup;
 
+import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyFile;
@@ -27,8 +28,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Manages the master key file, whose keys wrap the data keys. */
-@Command(name = "keys", description = "Create, rotate, lock, split and recover the master keys.")
+@Command(
+        name = "keys",
+        description = "Create, rotate, destroy, lock, split and recover the master keys.")
 public final class KeysCommand {
+    private static final String CLUSTER_KEY_FILE =
+            "Needs a running cluster. The key file is ingest.keyFile, with ingest.keyPassphrase.";
+
     /** Options that select the key file and its current passphrase. */
     static final class KeyOption {
         @Option(
@@ -124,6 +130,56 @@ public final class KeysCommand {
         Instant from = Instant.now().plus(delay(after));
         key.change(keys -> keys.rotate(name, from.toEpochMilli()));
         System.out.println("rotated " + name + "; the new version is used from " + from);
+        return 0;
+    }
+
+    @Command(
+            name = "uses",
+            description = "Show what still needs each retired key version.",
+            footer = CLUSTER_KEY_FILE)
+    int uses(
+            @Mixin BrokerOptions broker,
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
+            throws IOException, InterruptedException {
+        try (RetiredKeys keys = new RetiredKeys(broker.awaitCluster("keys"))) {
+            keys.printNeeds(json);
+        }
+        return 0;
+    }
+
+    @Command(
+            name = "rewrap",
+            description =
+                    "Move objects, secrets and backup files to the current key versions. Does not rewrite object data.",
+            footer = {
+                "Every gateway and metadata instance must already have the current key file.",
+                CLUSTER_KEY_FILE
+            })
+    int rewrap(@Mixin BrokerOptions broker) throws IOException, InterruptedException {
+        try (RetiredKeys keys = new RetiredKeys(broker.awaitCluster("keys"))) {
+            return keys.rewrap() ? 0 : 1;
+        }
+    }
+
+    @Command(
+            name = "destroy",
+            description = "Remove retired key versions from the key file, if nothing needs them.",
+            footer = {
+                "This cannot be undone. 'cyxcloud salvage' can no longer recover data that was written under these versions.",
+                CLUSTER_KEY_FILE
+            })
+    int destroy(
+            @Mixin BrokerOptions broker,
+            @Option(names = "--yes", description = "Do not prompt for confirmation.") boolean yes,
+            @Parameters(
+                            paramLabel = "VERSION",
+                            arity = "1..*",
+                            description = "Version ids, as 'keys uses' prints them.")
+                    List<String> ids)
+            throws IOException, InterruptedException {
+        try (RetiredKeys keys = new RetiredKeys(broker.awaitCluster("keys"))) {
+            keys.destroy(ids, yes);
+        }
         return 0;
     }
 
