@@ -19,6 +19,7 @@ import java.util.List;
  * A released Kafka broker from Maven Central, with passwords and Kafka's own authorizer. The user
  * {@code admin} may do everything, and the user {@code tenant} only what ACLs allow.
  */
+@SuppressWarnings("InlineFormatString") // Whole files read better as constants.
 final class ExternalKafka implements AutoCloseable {
     private static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();

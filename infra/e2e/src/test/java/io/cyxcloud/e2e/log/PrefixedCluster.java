@@ -27,7 +27,8 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
  */
 final class PrefixedCluster implements AutoCloseable {
     private static final int RETRIES_MAX = 5;
-    private static final Pattern NO_BROKER = Pattern.compile("no broker responds|has not finished at|topics are missing");
+    private static final Pattern NO_BROKER =
+            Pattern.compile("no broker responds|has not finished at|topics are missing");
 
     private final Path directory;
     private final String prefix;
@@ -48,7 +49,7 @@ final class PrefixedCluster implements AutoCloseable {
     /** Starts the cluster, after killing it if it runs. */
     void start() throws IOException {
         kill();
- String[] all =
+        String[] all =
                 Stream.concat(settings.stream(), Stream.of("kafka.topicPrefix=" + prefix))
                         .toArray(String[]::new);
         dev = new DevProcess(data(), directory.resolve("dev.out"), all);
@@ -106,7 +107,11 @@ final class PrefixedCluster implements AutoCloseable {
     /** A command waits only five seconds for the brokers, and has done nothing if it gives up. */
     private Output execute(List<String> arguments) throws IOException, InterruptedException {
         Output output = executeOnce(arguments);
-        for (int i = 0; i < RETRIES_MAX && output.exitCode() != 0 && NO_BROKER.matcher(output.text()).find(); i++) {
+        for (int i = 0;
+                i < RETRIES_MAX
+                        && output.exitCode() != 0
+                        && NO_BROKER.matcher(output.text()).find();
+                i++) {
             output = executeOnce(arguments);
         }
         return output;
@@ -150,12 +155,13 @@ final class PrefixedCluster implements AutoCloseable {
         return directory.resolve("data");
     }
 
-    @Override public void close() {
-kill();
-}
+    @Override
+    public void close() {
+        kill();
+    }
 
-void kill() {
-if (dev != null) {
+    void kill() {
+        if (dev != null) {
             dev.close();
         }
     }

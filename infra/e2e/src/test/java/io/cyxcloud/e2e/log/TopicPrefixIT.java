@@ -94,7 +94,9 @@ class TopicPrefixIT {
         assertThat(FileKeyProvider.open(cluster.keyFile()).isDestroyed(old)).isTrue();
         // Processes reload the key file within half a second.
         await().during(Duration.ofSeconds(1))
-                .atMost(DevProcess.WAIT_MAX).ignoreExceptions().until(() -> bucket.keys().size() == SIZES.size());
+                .atMost(DevProcess.WAIT_MAX)
+                .ignoreExceptions()
+                .until(() -> bucket.keys().size() == SIZES.size());
     }
 
     private static void assertNamesAndBounds(PrefixedCluster cluster) throws Exception {
