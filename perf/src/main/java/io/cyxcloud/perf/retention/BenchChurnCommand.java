@@ -106,13 +106,22 @@ public final class BenchChurnCommand implements Callable<Integer> {
         String window = seconds + "s";
         String tenth = seconds * 100 + "ms";
         return Map.of(
-                "placement.horizon", window,
-                "log.retention", window,
-                "log.archiveRetention", window,
-                "log.checkpointEvery", window,
-                "log.backupEvery", seconds * 250 + "ms",
-                "ingest.packAfter", tenth,
-                "ingest.packEvery", tenth);
+                "placement.horizon",
+                window,
+                "kafka.transientSize",
+                "2MiB",
+                "log.retention",
+                window,
+                "log.archiveRetention",
+                window,
+                "log.checkpointEvery",
+                window,
+                "log.backupEvery",
+                seconds * 250 + "ms",
+                "ingest.packAfter",
+                tenth,
+                "ingest.packEvery",
+                tenth);
     }
 
     /** Returns the mean disk use during the window. */

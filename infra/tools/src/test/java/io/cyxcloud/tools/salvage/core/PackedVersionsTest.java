@@ -47,8 +47,8 @@ class PackedVersionsTest {
     }
 
     private Packed add(@Nullable StreamOrigin origin, int keyNumber, long atMs) {
-        Bytes wrapped = Bytes.copyOf(new byte[] {(byte) keyNumber});
-        WrappedKey key = new WrappedKey("kek", wrapped, Bytes.copyOf(new byte[8]));
+        Bytes prefix = Bytes.copyOf(new byte[] {(byte) keyNumber, 0, 0, 0, 0, 0, 0, 0});
+        WrappedKey key = new WrappedKey("kek", Bytes.EMPTY, prefix);
         Packed body = new Packed(new StreamId(UUID.randomUUID()), 0, 0, 10, key, 0, SHAPE);
         packed.add("STANDARD", new PackLabel(origin, key, 10, atMs), body);
         return body;
