@@ -12,6 +12,8 @@ public enum AlertKind {
     CLOCK_JUMP,
     /** The log is not being backed up or truncated. */
     CHECKPOINTS_FAILING,
+    /** Erased data may still be on a disk after {@code log.erasureDeadline}. */
+    ERASURE_OVERDUE,
     /** Storage nodes have no capacity for new shards. */
     NODE_DISKS_FULL,
     /** A broker's disk is nearly full. */

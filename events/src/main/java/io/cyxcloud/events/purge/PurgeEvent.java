@@ -24,9 +24,15 @@ public sealed interface PurgeEvent {
      * @param directoryId identifies its data directory
      * @param purgedOffset it has carried out the store purge requests up to this offset; -1 for
      *     none
+     * @param deadlineMs its {@code log.erasureDeadline}
      */
-    record InstanceReported(String name, String directoryId, long purgedOffset)
-            implements PurgeEvent {}
+    record InstanceReported(String name, String directoryId, long purgedOffset, long deadlineMs)
+            implements PurgeEvent {
+        /** Returns whether this is about an instance with this name or this directory. */
+        public boolean isSameAs(String otherName, String otherDirectoryId) {
+            return name.equals(otherName) || directoryId.equals(otherDirectoryId);
+        }
+    }
 
     /** An operator states that the disk of a metadata instance no longer exists. */
     record InstanceForgotten(String name) implements PurgeEvent {}

@@ -17,6 +17,7 @@ import io.cyxcloud.cli.nodes.NodeCommand;
 import io.cyxcloud.cli.nodes.RebalanceCommand;
 import io.cyxcloud.cli.nodes.StoreCommand;
 import io.cyxcloud.cli.objects.BucketsCommand;
+import io.cyxcloud.cli.objects.ErasuresCommand;
 import io.cyxcloud.cli.objects.HistoryCommand;
 import io.cyxcloud.cli.objects.ObjectsCommand;
 import io.cyxcloud.cli.recovery.SalvageCommand;
@@ -99,6 +100,7 @@ public final class CyxCloud {
                     InitCommand.class,
                     ObjectsCommand.class,
                     HistoryCommand.class,
+                    ErasuresCommand.class,
                     ListCommand.class,
                     MakeBucketCommand.class,
                     CopyCommand.class,

@@ -3,7 +3,9 @@ package io.cyxcloud.cli.objects;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.purge.PurgeEvent.PurgeRequested;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.VersionName;
@@ -31,13 +33,12 @@ import picocli.CommandLine.Spec;
         description = "Permanently erase an object, including its history.",
         footer = {
             "Without --version-id, erases everything ever written under the key: all versions, and"
-                    + " overwritten or deleted data that is still in the history. The data keys are"
-                    + " dropped immediately and the shards are deleted within minutes. 'object history'"
-                    + " shows who erased the object and when.",
+                    + " overwritten or deleted data that is still in the history. It is unreadable at once, and gone from all disks within log.erasureDeadline. 'object history' shows who erased the object and when.",
             "Fails if a version has a legal hold or compliance-mode retention.",
             "Examples:",
             "  cyxcloud object erase people 4711/passport.pdf",
-            "  cyxcloud object erase people 4711/passport.pdf --by 'privacy desk, case 92' --yes"
+            "  cyxcloud object erase people 4711/passport.pdf --by 'privacy desk, case 92' --yes",
+            "  cyxcloud object erase people 4711/passport.pdf --now --wait"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class EraseCommand implements Callable<Integer> {
@@ -70,13 +71,24 @@ public final class EraseCommand implements Callable<Integer> {
             description = "Erase even if a version has governance-mode retention.")
     private boolean bypassGovernance;
 
+    @Option(
+            names = "--now",
+            description = "Purge the disks now, instead of together with later erasures.")
+    private boolean now;
+
+    @Option(names = "--wait", description = "Return when no disk of the cluster holds the object.")
+    private boolean waits;
+
+    @Mixin private ErasureTimeout timeout;
+
     @Option(names = "--yes", description = "Do not prompt for confirmation.")
     private boolean yes;
 
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
-    private record Erased(String bucket, String key, @Nullable String versionId) {}
+    private record Erased(
+            String bucket, String key, @Nullable String versionId, boolean complete) {}
 
     @Override
     public Integer call() throws InterruptedException {
@@ -85,6 +97,7 @@ public final class EraseCommand implements Callable<Integer> {
                 (versionName == null ? "everything" : "version " + version)
                         + " of %s in %s".formatted(key, bucket);
         CyxConfig config = broker.awaitCluster("object");
+        int status = 0;
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
             Metadata metadata = context.metadata(config);
             BucketRow row = ObjectsCommand.bucket(metadata, bucket);
@@ -102,8 +115,11 @@ public final class EraseCommand implements Callable<Integer> {
                                             bypassGovernance))
                     instanceof ObjectRejected rejected) {
                 throw new OperatorException(
-                        "nothing was erased: %s: %s"
-                                .formatted(rejected.reason(), rejected.detail()));
+                        "nothing was erased: %s: %s%s"
+                                .formatted(rejected.reason(), rejected.detail(), advice(rejected)));
+            }
+            if (now || waits) {
+                status = complete(config, context);
             }
         } catch (NoSuchBucketException e) {
             throw new OperatorException(
@@ -115,8 +131,32 @@ public final class EraseCommand implements Callable<Integer> {
                     e);
         }
         PrintWriter out = spec.commandLine().getOut();
-        out.println(json ? EventJson.render(new Erased(bucket, key, version)) : "erased " + target);
+        boolean isComplete = waits && status == 0;
+        out.println(
+                json
+                        ? EventJson.render(new Erased(bucket, key, version, isComplete))
+                        : "erased "
+                                + target
+                                + (isComplete
+                                        ? "; no disk holds it any more"
+                                        : "; 'cyxcloud erasures wait' returns when no disk holds it"));
         out.flush();
-        return 0;
+        return status;
+    }
+
+    private int complete(CyxConfig config, ProcessContext context) throws InterruptedException {
+        try (ErasureProgress erasures = new ErasureProgress(config, context)) {
+            if (now) {
+                erasures.append(new PurgeRequested(by));
+            }
+            return waits ? erasures.await(timeout.value(), spec.commandLine().getErr()) : 0;
+        }
+    }
+
+    private static String advice(ObjectRejected rejected) {
+        return rejected.reason() == Rejection.NO_SUCH_KEY
+                        || rejected.reason() == Rejection.NO_SUCH_VERSION
+                ? ". If it has left the history window, 'cyxcloud erasures purge --wait' removes what remains"
+                : "";
     }
 }

@@ -2,6 +2,7 @@ package io.cyxcloud.cli.status;
 
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.server.erasure.core.PendingErasures;
 import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.HealthVerdict;
 import io.cyxcloud.server.status.core.NodeStatus;
@@ -40,6 +41,18 @@ final class StatusReport {
                             status.stored().objectCount(),
                             status.stored().bucketCount(),
                             size(status.stored().sizeBytes())));
+        }
+        PendingErasures erasures = status.erasures();
+        if (erasures != null && erasures.count() > 0) {
+            line(
+                    out,
+                    "erasures",
+                    String.format(
+                            Locale.ROOT,
+                            "%,d pending, the oldest for %,d min; waiting for %s",
+                            erasures.count(),
+                            erasures.ageMs() / 60_000,
+                            erasures.cause()));
         }
         line(
                 out,

@@ -37,6 +37,7 @@ class StatusReportTest {
                         nodes,
                         null,
                         null,
+                        null,
                         List.of(),
                         0,
                         0,

@@ -7,6 +7,7 @@ import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.client.ClusterView;
+import io.cyxcloud.placement.client.ErasureClient;
 import io.cyxcloud.placement.client.RemoteMetadata;
 import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.placement.client.StateDigests;
@@ -252,6 +253,11 @@ public final class ProcessContext implements AutoCloseable {
     /** Connects a client for state counts, using the configured certificate. */
     public static StateCounts stateCounts(CyxConfig config, Duration deadline) {
         return StateCounts.connect(instances(config), TlsSection.files(config.tls()), deadline);
+    }
+
+    /** Connects a client for pending erasures, using the configured certificate. */
+    public static ErasureClient erasures(CyxConfig config, Duration deadline) {
+        return ErasureClient.connect(instances(config), TlsSection.files(config.tls()), deadline);
     }
 
     /** Returns the query endpoints of the metadata instances. */

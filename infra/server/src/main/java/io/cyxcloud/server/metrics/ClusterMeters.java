@@ -38,6 +38,17 @@ public final class ClusterMeters {
         for (AlertKind kind : AlertKind.values()) {
             group.gauge(Metric.CLUSTER_ALERTS, () -> alertCount(kind), kind);
         }
+        gauge(
+                group,
+                Metric.CLUSTER_ERASURES_PENDING,
+                status ->
+                        status.erasures() == null
+                                ? Double.NaN
+                                : (double) status.erasures().count());
+        gauge(
+                group,
+                Metric.CLUSTER_ERASURE_AGE_SECONDS,
+                status -> status.erasures() == null ? Double.NaN : status.erasures().ageMs() / 1e3);
         gauge(group, Metric.CLUSTER_REPAIRS, status -> status.repairs().size());
         gauge(
                 group,

@@ -51,6 +51,9 @@ public enum Metric {
     CLUSTER_ALERTS(
             Type.GAUGE, "kind", "Active alerts by kind; 'cyxcloud status' shows their messages"),
     CLUSTER_REPAIRS(Type.GAUGE, "", "Chunks being repaired or moved, according to the log"),
+    CLUSTER_ERASURES_PENDING(Type.GAUGE, "", "Erasures whose data may still be on a disk"),
+    CLUSTER_ERASURE_AGE_SECONDS(
+            Type.GAUGE, "", "Age of the oldest pending erasure; 0 if there is none"),
     CLUSTER_OBJECTS(Type.GAUGE, "", "Number of current object versions"),
     CLUSTER_STORED_BYTES(Type.GAUGE, "", "Logical size of all objects"),
     LOG_BYTES(Type.GAUGE, "", "Size of the truncated topics and changelogs, per replica"),

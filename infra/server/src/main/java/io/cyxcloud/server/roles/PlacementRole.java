@@ -20,6 +20,8 @@ import io.cyxcloud.server.config.sections.RegionSection;
 import io.cyxcloud.server.config.sections.TlsSection;
 import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.erasure.ErasureTask;
+import io.cyxcloud.server.erasure.StorePurgeAgent;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.metrics.CheckpointMeters;
@@ -103,7 +105,8 @@ final class PlacementRole {
             ProcessContext context,
             PlacementService service,
             ClusterFiles files,
-            CloseableStack parts) {
+            CloseableStack parts)
+            throws IOException {
         CheckpointContext checkpoints =
                 new CheckpointContext(
                         config.log(),
@@ -111,7 +114,19 @@ final class PlacementRole {
                         context.foregroundLog(),
                         files,
                         config.placement().dataDir().resolve("sort"));
-        List<LeaderTask> tasks = List.of();
+        StorePurgeAgent agent =
+                parts.add(
+                        new StorePurgeAgent(
+                                context.kafka(),
+                                context.foregroundLog(),
+                                name(
+                                        new QueryEndpoint(
+                                                config.placement().host(),
+                                                config.placement().port())),
+                                config.placement().dataDir(),
+                                config.log().erasureDeadline(),
+                                service::purgeStores));
+        List<LeaderTask> tasks = List.of(new ErasureTask(config, context, agent));
         CheckpointLoop loop =
                 parts.add(CheckpointLoop.start(checkpoints, service::isLeader, tasks));
         CheckpointMeters.watch(parts.add(context.meters()), loop::status);

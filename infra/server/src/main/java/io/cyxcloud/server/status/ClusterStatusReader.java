@@ -9,6 +9,8 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.log.RecordRates;
 import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.purge.PurgeEvent;
+import io.cyxcloud.events.purge.PurgeState;
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.ObjectCount;
@@ -18,12 +20,14 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.client.ClusterView;
+import io.cyxcloud.placement.client.ErasureClient;
 import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.server.broker.BrokerDisks;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.checkpoint.CheckpointClient;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.erasure.core.PendingErasures;
 import io.cyxcloud.server.quarantine.QuarantineLog;
 import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.LogRates;
@@ -63,12 +67,15 @@ public final class ClusterStatusReader implements AutoCloseable {
     private final QuarantineLog quarantine;
     private final CheckpointClient checkpoints;
     private final StateCounts counts;
+    private final ErasureClient erasures;
+    private final Duration erasureDeadline;
     private final BrokerDisks brokerDisks;
     private final int chunkPartitions;
     private final int objectPartitions;
     private final NodesFold nodes = new NodesFold();
     private final RepairsFold repairs = new RepairsFold();
     private IntegrityState integrity = IntegrityState.INITIAL;
+    private PurgeState purges = PurgeState.INITIAL;
 
     private ClusterStatusReader(
             CyxConfig config, Map<Topic<?>, Integer> partitions, Duration countTimeout) {
@@ -83,6 +90,8 @@ public final class ClusterStatusReader implements AutoCloseable {
                         Map.of(
                                 Topics.LOG_INTEGRITY,
                                 0L,
+                                Topics.ERASURES,
+                                0L,
                                 Topics.HEARTBEATS,
                                 nowMs - HEARTBEAT_LOOKBACK.toMillis(),
                                 Topics.REPAIR_COMMANDS,
@@ -94,6 +103,8 @@ public final class ClusterStatusReader implements AutoCloseable {
         this.checkpoints = new CheckpointClient(kafka);
         this.quarantine = new QuarantineLog(kafka);
         this.counts = ProcessContext.stateCounts(config, countTimeout);
+        this.erasures = ProcessContext.erasures(config, countTimeout);
+        this.erasureDeadline = config.log().erasureDeadline();
     }
 
     /**
@@ -126,13 +137,19 @@ public final class ClusterStatusReader implements AutoCloseable {
         long nowMs = System.currentTimeMillis();
         CheckpointStatus log = checkpoints.status();
         alerts.addAll(log.alerts(nowMs));
+        StoredTotals stored = stopped ? null : stored();
+        PendingErasures pending = stored == null ? null : pendingErasures(nowMs);
+        if (pending != null) {
+            pending.alert().ifPresent(alerts::add);
+        }
         Map<Topic<?>, Double> perSecond = rates.perSecond(nowMs, RATE_WINDOW);
         return new ClusterStatus(
                 nowMs,
                 nodes.map(),
                 nodes.nodes(),
                 stopped ? null : redundancy(),
-                stopped ? null : stored(),
+                stored,
+                pending,
                 repairs.inFlight(nowMs),
                 repairs.rebuiltInMinute(nowMs),
                 repairs.failedInMinute(nowMs),
@@ -147,6 +164,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     public void close() {
         try (view;
                 counts;
+                erasures;
                 brokerDisks;
                 quarantine;
                 checkpoints;
@@ -161,6 +179,7 @@ public final class ClusterStatusReader implements AutoCloseable {
             case Heartbeat heartbeat -> nodes.apply(heartbeat, entry.timestampMs());
             case RepairScheduled command -> repairs.apply(command);
             case IntegrityEvent event -> integrity = integrity.apply(event);
+            case PurgeEvent event -> purges = purges.apply(entry.position().offset(), event);
             case RepairEvent event -> repairs.apply(event);
             default -> throw new IllegalStateException("unexpected topic " + entry.topic());
         }
@@ -211,6 +230,19 @@ public final class ClusterStatusReader implements AutoCloseable {
                     counted.stream().mapToLong(ObjectCount::sizeBytes).sum());
         } catch (MetadataUnavailableException e) {
             LOG.warn("could not count objects: {}", e.getMessage());
+            return null;
+        }
+    }
+
+    private @Nullable PendingErasures pendingErasures(long nowMs) {
+        try {
+            return PendingErasures.of(
+                    erasures.pending(objectPartitions, 1, false),
+                    purges,
+                    erasureDeadline.toMillis(),
+                    nowMs);
+        } catch (MetadataUnavailableException e) {
+            LOG.warn("could not count the pending erasures: {}", e.getMessage());
             return null;
         }
     }

@@ -7,6 +7,7 @@ import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.server.erasure.core.PendingErasures;
 import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.HealthVerdict;
 import io.cyxcloud.server.status.core.NodeStatus;
@@ -45,6 +46,15 @@ public final class StatusJson {
                     .put("buckets", status.stored().bucketCount())
                     .put("objects", status.stored().objectCount())
                     .put("bytes", status.stored().sizeBytes());
+        }
+        PendingErasures erasures = status.erasures();
+        if (erasures == null) {
+            json.putNull("erasures");
+        } else {
+            json.putObject("erasures")
+                    .put("pending", erasures.count())
+                    .put("oldestAgeMs", erasures.ageMs())
+                    .put("waitingFor", erasures.count() == 0 ? "" : erasures.cause());
         }
         ArrayNode alerts = json.putArray("alerts");
         for (Alert alert : status.alerts()) {

@@ -1,7 +1,6 @@
 package io.cyxcloud.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.query.ChunkCount;
@@ -11,6 +10,7 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.placement.query.QueryListener;
 import io.cyxcloud.s3.protocol.core.Operation;
 import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.server.erasure.core.PendingErasures;
 import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.LogRates;
 import io.cyxcloud.server.status.core.RedundancySummary;
@@ -122,6 +122,7 @@ class DeployedQueryTest {
                                 new ChunkCount("STANDARD", 14, 9, -1, false, 1, 1)),
                         0),
                 null,
+                new PendingErasures(1, 1_000, 60_000, ""),
                 List.of(),
                 0,
                 0,

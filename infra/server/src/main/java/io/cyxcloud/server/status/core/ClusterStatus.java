@@ -3,6 +3,7 @@ package io.cyxcloud.server.status.core;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.server.erasure.core.PendingErasures;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param atMs the time of the snapshot, in Unix ms
  * @param redundancy null if the metadata service did not respond
  * @param stored null if the metadata service did not respond
+ * @param erasures null if the metadata service did not respond
  * @param rebuiltInMinute shards rebuilt in the last minute
  * @param failedInMinute repair attempts that failed in the last minute
  * @param log the last status of the checkpoint leader
@@ -23,6 +25,7 @@ public record ClusterStatus(
         List<NodeStatus> nodes,
         @Nullable RedundancySummary redundancy,
         @Nullable StoredTotals stored,
+        @Nullable PendingErasures erasures,
         List<RepairInFlight> repairs,
         long rebuiltInMinute,
         long failedInMinute,

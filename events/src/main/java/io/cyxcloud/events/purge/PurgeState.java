@@ -1,0 +1,99 @@
+package io.cyxcloud.events.purge;
+
+import io.cyxcloud.events.purge.PurgeEvent.InstanceForgotten;
+import io.cyxcloud.events.purge.PurgeEvent.InstanceReported;
+import io.cyxcloud.events.purge.PurgeEvent.PurgeFinished;
+import io.cyxcloud.events.purge.PurgeEvent.PurgeRequested;
+import io.cyxcloud.events.purge.PurgeEvent.PurgeWaiting;
+import io.cyxcloud.events.purge.PurgeEvent.StorePurgeRequested;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The fold of {@code cyx.erasures}. Offsets are of that topic, and -1 means none. Immutable.
+ *
+ * @param requestOffset the latest {@link PurgeRequested}
+ * @param finishedOffset the latest request that a complete purge began after
+ * @param storeRequestOffset the latest {@link StorePurgeRequested}
+ * @param waitingFor what the running purge waits for; empty if none is running
+ * @param instances the metadata instances that have state on a disk, latest report last
+ */
+public record PurgeState(
+        long requestOffset,
+        long finishedOffset,
+        long storeRequestOffset,
+        String waitingFor,
+        List<InstanceReported> instances) {
+    public static final PurgeState INITIAL = new PurgeState(-1, -1, -1, "", List.of());
+
+    public PurgeState {
+        instances = List.copyOf(instances);
+    }
+
+    public PurgeState apply(long offset, PurgeEvent event) {
+        return switch (event) {
+            case PurgeRequested _ ->
+                    new PurgeState(
+                            offset, finishedOffset, storeRequestOffset, waitingFor, instances);
+            case PurgeWaiting waiting ->
+                    new PurgeState(
+                            requestOffset,
+                            finishedOffset,
+                            storeRequestOffset,
+                            waiting.waitingFor(),
+                            instances);
+            case StorePurgeRequested _ ->
+                    new PurgeState(requestOffset, finishedOffset, offset, waitingFor, instances);
+            case PurgeFinished finished ->
+                    new PurgeState(
+                            requestOffset,
+                            Math.max(finishedOffset, finished.requestOffset()),
+                            storeRequestOffset,
+                            "",
+                            instances);
+            case InstanceReported report -> reported(report);
+            case InstanceForgotten forgotten ->
+                    new PurgeState(
+                            requestOffset,
+                            finishedOffset,
+                            storeRequestOffset,
+                            waitingFor,
+                            instances.stream()
+                                    .filter(one -> !one.name().equals(forgotten.name()))
+                                    .toList());
+        };
+    }
+
+    /** Returns whether an operator's request is still open. */
+    public boolean isRequested() {
+        return requestOffset > finishedOffset;
+    }
+
+    /** Returns the names of the instances that have not carried out a store purge request. */
+    public List<String> unpurged(long offset) {
+        return instances.stream()
+                .filter(one -> one.purgedOffset() < offset)
+                .map(InstanceReported::name)
+                .sorted()
+                .toList();
+    }
+
+    /**
+     * A report replaces that of the same directory under another name, and that of a directory
+     * which the instance no longer has.
+     */
+    private PurgeState reported(InstanceReported report) {
+        // The request may have left the topic while an instance that was down still owes it.
+        return new PurgeState(
+                requestOffset,
+                finishedOffset,
+                Math.max(storeRequestOffset, report.purgedOffset()),
+                waitingFor,
+                Stream.concat(
+                                instances.stream()
+                                        .filter(one ->
+                                                !one.isSameAs(report.name(), report.directoryId())),
+                                Stream.of(report))
+                        .toList());
+    }
+}
