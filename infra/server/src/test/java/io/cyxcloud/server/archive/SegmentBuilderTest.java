@@ -1,0 +1,180 @@
+package io.cyxcloud.server.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.access.AccessRecord;
+import io.cyxcloud.events.chunk.StreamEvent.PackReferenced;
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectBody.Packed;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
+import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.PackShape;
+import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.object.WriteMethod;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.testkit.Seeds;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.UUID;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.record.TimestampType;
+import org.junit.jupiter.api.Test;
+
+class SegmentBuilderTest {
+    private static final int OBJECT_COUNT = 1_000;
+    private static final int SIZE_BYTES = 4_096;
+
+    private final Random random = new Random(Seeds.next());
+    private final Map<Topic<?>, SegmentBuilder<?>> segments = new HashMap<>();
+    private final Map<Topic<?>, AvroCodec<?>> codecs = new HashMap<>();
+    private long offset;
+    private long nowMs = 1_800_000_000_000L;
+
+    /** Covers every record that is written per object, from its PUT until it is packed. */
+    @Test
+    void aSmallObjectTakesLessThan600ArchivedBytes() {
+        BucketId bucket = new BucketId(id());
+        StreamId pack = new StreamId(id());
+        var shape =
+                new PackShape(
+                        "STANDARD", List.of(), RedundancyScheme.RS_10_4, 16 << 20, OBJECT_COUNT);
+        for (int i = 0; i < OBJECT_COUNT; i++) {
+            String key = "photos/2026/file-" + random.nextInt(1_000_000);
+            byte[] hash = RecordKeys.ofObject(bucket, key);
+            var dataKey = new WrappedKey("k1", bytes(60), bytes(8));
+            var version =
+                    new ObjectVersion(
+                            new VersionId(id()),
+                            SIZE_BYTES,
+                            bytes(16).toHex(),
+                            nowMs,
+                            "STANDARD",
+                            Map.of("content-type", "image/jpeg"),
+                            Map.of(),
+                            Map.of("CRC32", bytes(4).toHex()),
+                            new Inline(dataKey, bytes(SIZE_BYTES), SIZE_BYTES));
+            var exact = new ExactVersion(0, version.id());
+            var packed = new Packed(pack, i, i * SIZE_BYTES, SIZE_BYTES, dataKey, 1, shape);
+            CommandId commit = new CommandId(id());
+
+            add(
+                    Topics.OBJECT_COMMANDS,
+                    hash,
+                    new CommitObject(
+                            commit,
+                            bucket,
+                            key,
+                            version,
+                            new WriteCondition.Always(),
+                            WriteMethod.PUT,
+                            0));
+            add(
+                    Topics.OBJECT_EVENTS,
+                    hash,
+                    new ObjectCommitted(commit, bucket, key, version, null));
+            add(
+                    Topics.OBJECT_COMMANDS,
+                    hash,
+                    new RelocateData(new CommandId(id()), bucket, key, exact, null, packed));
+            add(
+                    Topics.OBJECT_EVENTS,
+                    hash,
+                    new DataRelocated(bucket, key, version.id(), 0, false, packed));
+            add(
+                    Topics.STREAM_EVENTS,
+                    RecordKeys.ofStream(pack),
+                    new PackReferenced(
+                            pack,
+                            bucket,
+                            key,
+                            exact,
+                            0,
+                            i,
+                            SIZE_BYTES,
+                            OBJECT_COUNT,
+                            false,
+                            0,
+                            offset,
+                            nowMs));
+            add(
+                    Topics.ACCESS_LOG,
+                    RecordKeys.ofText("bucket"),
+                    new AccessRecord(
+                            bytes(8).toHex(),
+                            nowMs,
+                            random.nextInt(9_000),
+                            "PUT",
+                            "put_object",
+                            "bucket",
+                            key,
+                            "/bucket/" + key,
+                            200,
+                            "",
+                            false,
+                            SIZE_BYTES,
+                            0,
+                            "root",
+                            "ACCESSKEY",
+                            "10.0.0.1",
+                            true,
+                            "aws-cli/2"));
+        }
+
+        long sizeBytes =
+                segments.values().stream().mapToLong(segment -> segment.finish().length).sum();
+        System.out.println("archived bytes per object: " + sizeBytes / OBJECT_COUNT);
+        assertThat(sizeBytes / OBJECT_COUNT).isLessThan(600);
+    }
+
+    @SuppressWarnings("unchecked") // Each topic has the codec of its own type.
+    private <T> void add(Topic<T> topic, byte[] key, T event) {
+        var codec =
+                (AvroCodec<T>)
+                        codecs.computeIfAbsent(topic, _ -> AvroCodec.strict(topic.valueType()));
+        byte[] value = codec.encode(event);
+        nowMs += random.nextInt(5);
+        var record =
+                new ConsumerRecord<>(
+                        topic.name(),
+                        0,
+                        offset++,
+                        nowMs,
+                        TimestampType.CREATE_TIME,
+                        key.length,
+                        value.length,
+                        key,
+                        value,
+                        RecordMarker.of(topic.name(), value),
+                        Optional.empty());
+        assertThat(segments.computeIfAbsent(topic, _ -> new SegmentBuilder<>(topic, 1)).add(record))
+                .isTrue();
+    }
+
+    private UUID id() {
+        return new UUID(random.nextLong(), random.nextLong());
+    }
+
+    private Bytes bytes(int size) {
+        byte[] bytes = new byte[size];
+        random.nextBytes(bytes);
+        return Bytes.copyOf(bytes);
+    }
+}
