@@ -39,6 +39,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -368,20 +369,24 @@ class ErasedDataIT {
         return token;
     }
 
-    /** Copies the running nodes' directories. */
-    private Path copyNodes(String name) throws IOException {
+    /**
+     * Copies the running nodes' directories. A node that compacts a file meanwhile is copied again.
+     */
+    private Path copyNodes(String name) {
         Path copy = directory.resolve(name);
         for (String node : cluster.nodeNames()) {
             Path from = cluster.roles().nodeDirectory(node);
-            for (Path file : DiskSearch.files(from)) {
-                Path to = copy.resolve(node).resolve(from.relativize(file));
-                Files.createDirectories(to.getParent());
-                try {
-                    Files.copy(file, to);
-                } catch (NoSuchFileException e) {
-                    // The node has compacted it.
-                }
-            }
+            await().atMost(TIMEOUT)
+                    .pollDelay(Duration.ZERO)
+                    .ignoreException(NoSuchFileException.class)
+                    .until(() -> {
+                        for (Path file : DiskSearch.files(from)) {
+                            Path to = copy.resolve(node).resolve(from.relativize(file));
+                            Files.createDirectories(to.getParent());
+                            Files.copy(file, to, StandardCopyOption.REPLACE_EXISTING);
+                        }
+                        return true;
+                    });
         }
         return copy;
     }
