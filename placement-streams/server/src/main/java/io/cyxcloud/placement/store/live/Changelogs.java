@@ -29,6 +29,9 @@ public interface Changelogs extends AutoCloseable {
      */
     boolean isEmpty(TopicPartition changelog, long from, long to) throws IOException;
 
+    /** Returns a view with new clients, which look up the leaders again. The caller closes it. */
+    Changelogs connectAgain();
+
     @Override
     void close();
 }

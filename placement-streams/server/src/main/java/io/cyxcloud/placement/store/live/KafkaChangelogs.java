@@ -90,6 +90,11 @@ public final class KafkaChangelogs implements Changelogs {
     }
 
     @Override
+    public Changelogs connectAgain() {
+        return new KafkaChangelogs(kafka);
+    }
+
+    @Override
     public void close() {
         admin.close(Duration.ZERO);
         cursorLock.lock();

@@ -98,11 +98,12 @@ final class StoreMaintenance {
         if (store.position().next() != last.offset()
                 && schedule.isCompactionDue(
                         nowMs, growthBytes, store.rows().sizeBytes(), last.timeMs())) {
-            schedule.onSnapshot(nowMs, growthBytes);
+            boolean isDone = false;
             try {
-                return durable.compact();
+                isDone = durable.compact();
+                return isDone;
             } finally {
-                schedule.onCompaction(nowMs, System.currentTimeMillis(), growthBytes);
+                schedule.onCompaction(nowMs, System.currentTimeMillis(), growthBytes, isDone);
             }
         }
         if (durable.isAheadOfSnapshot() && schedule.isSnapshotDue(nowMs, growthBytes)) {

@@ -93,8 +93,14 @@ record StorePreparation(
             LOG.info("Discarding the local store of {}: it is too far behind", changelog());
             return false;
         }
-        if (position.endMin() <= extent.end() && hasAnchor(position, extent)) {
+        if (hasPosition(context.changelogs(), extent, position)) {
             return true;
+        }
+        // A deposed leader reports an old end offset, so a new client must confirm the loss.
+        try (Changelogs second = context.changelogs().connectAgain()) {
+            if (hasPosition(second, second.extent(changelog()), position)) {
+                return true;
+            }
         }
         requireTopic(topicId);
         LOG.warn("Discarding the local store of {}: it is ahead of the changelog", changelog());
@@ -107,12 +113,16 @@ record StorePreparation(
         return false;
     }
 
-    /** Detects a changelog that lost its tail and has grown again since. */
-    private boolean hasAnchor(ChangelogPosition position, Extent extent) throws IOException {
+    /** Detects a changelog that lost its tail, also if it has grown again since. */
+    private boolean hasPosition(Changelogs changelogs, Extent extent, ChangelogPosition position)
+            throws IOException {
+        if (position.endMin() > extent.end()) {
+            return false;
+        }
         if (position.anchorOffset() < extent.start()) {
             return true;
         }
-        OptionalInt found = context.changelogs().checksum(changelog(), position.anchorOffset());
+        OptionalInt found = changelogs.checksum(changelog(), position.anchorOffset());
         return found.isPresent() ? found.getAsInt() == position.anchorChecksum() : isCompacted();
     }
 

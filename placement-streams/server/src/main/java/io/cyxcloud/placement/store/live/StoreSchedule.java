@@ -87,9 +87,16 @@ final class StoreSchedule {
         snapshot = new Mark(nowMs, growthBytes);
     }
 
-    /** Records an attempt, whether or not it succeeded. */
-    void onCompaction(long startedMs, long endedMs, long growthBytes) {
+    /**
+     * Records an attempt.
+     *
+     * @param isDone whether it succeeded, which includes a snapshot
+     */
+    void onCompaction(long startedMs, long endedMs, long growthBytes, boolean isDone) {
         compaction = new Mark(startedMs, growthBytes);
+        if (isDone) {
+            snapshot = compaction;
+        }
         compactionPauseMs =
                 Math.clamp(
                         COMPACTION_PAUSE_FACTOR * (endedMs - startedMs),

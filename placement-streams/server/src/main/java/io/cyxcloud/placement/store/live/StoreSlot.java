@@ -55,6 +55,8 @@ final class StoreSlot {
     /**
      * Opens the store, and prepares it first if necessary.
      *
+     * @param timeout applies only to the call that starts the preparation. One that outlasts it can
+     *     take minutes, and waiting again would stall the other tasks of the caller's thread
      * @return empty if it is not ready in time; the preparation continues for a later call
      */
     synchronized Optional<OpenStore> tryOpen(String task, Duration timeout)
@@ -63,7 +65,10 @@ final class StoreSlot {
             return Optional.empty();
         }
         usedNs = System.nanoTime();
-        if (preparing == null && (prepared == null || isOlder(preparedNs, WANTED_FOR))) {
+        if (preparing != null) {
+            return Optional.empty();
+        }
+        if (prepared == null || isOlder(preparedNs, WANTED_FOR)) {
             prepared = null;
             preparing =
                     Thread.ofPlatform().daemon().name("prepare-" + this).start(() -> prepare(task));

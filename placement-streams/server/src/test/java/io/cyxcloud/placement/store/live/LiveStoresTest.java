@@ -139,6 +139,9 @@ class LiveStoresTest {
             return stores.delay().isPresent();
         });
         assertThat(stores.delay().orElseThrow()).contains("rows-0", "truncated", "nodes are down");
+        var retry = background(() -> slot.tryOpen("0_0", Duration.ofDays(1)).isEmpty());
+        assertThat(retry.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(stores.delay()).as("a retry does not wait for the preparation").isPresent();
 
         changelog.setNodesDown(false);
         assertThat(open()).isEqualTo(1);
@@ -178,6 +181,16 @@ class LiveStoresTest {
             assertThat(losses).singleElement().asString().contains("no longer has the records");
             losses.clear();
         }
+    }
+
+    @Test
+    void theOldEndOffsetOfADeposedLeaderIsNotALoss() throws Exception {
+        changelog.deposeLeader();
+        write("a", "1");
+        slot.close(store);
+
+        assertThat(open()).isZero();
+        assertThat(losses).isEmpty();
     }
 
     @Test
@@ -269,10 +282,10 @@ class LiveStoresTest {
     }
 
     /** Opens and restores the store, and returns the number of records restored. */
-    private int open() throws InterruptedException {
-        // An attempt that finds the snapshot damaged deletes it.
-        var opened = slot.tryOpen("0_0", TIMEOUT);
-        store = opened.isPresent() ? opened.get() : slot.tryOpen("0_0", TIMEOUT).orElseThrow();
+    private int open() {
+        // An attempt fails if it finds the snapshot damaged, or an earlier preparation running.
+        awaitCondition(() -> slot.tryOpen("0_0", TIMEOUT).isPresent());
+        store = durable().store();
         return restore();
     }
 

@@ -22,6 +22,7 @@ final class MemoryChangelog implements Changelogs, CheckpointSource {
     private long start;
     private long end;
     private boolean nodesDown;
+    private long deposedEnd = Long.MAX_VALUE;
 
     /** Appends a record that counts as committed, and returns it. */
     @SuppressWarnings("NullAway") // Kafka does not annotate that a tombstone has no value.
@@ -83,6 +84,11 @@ final class MemoryChangelog implements Changelogs, CheckpointSource {
         topicId += "-again";
     }
 
+    /** Reports the current end offset until a new client connects. */
+    synchronized void deposeLeader() {
+        deposedEnd = end;
+    }
+
     synchronized void setNodesDown(boolean down) {
         nodesDown = down;
     }
@@ -102,7 +108,7 @@ final class MemoryChangelog implements Changelogs, CheckpointSource {
 
     @Override
     public synchronized Extent extent(TopicPartition changelog) {
-        return new Extent(start, end);
+        return new Extent(start, Math.min(end, deposedEnd));
     }
 
     @Override
@@ -116,6 +122,12 @@ final class MemoryChangelog implements Changelogs, CheckpointSource {
     @Override
     public synchronized boolean isEmpty(TopicPartition changelog, long from, long to) {
         return committed.subMap(from, to).isEmpty();
+    }
+
+    @Override
+    public synchronized Changelogs connectAgain() {
+        deposedEnd = Long.MAX_VALUE;
+        return this;
     }
 
     @Override

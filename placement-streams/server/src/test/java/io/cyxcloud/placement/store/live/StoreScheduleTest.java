@@ -35,14 +35,22 @@ class StoreScheduleTest {
         assertThat(schedule.isCompactionDue(10_000, burst, burst, 0)).isFalse();
         assertThat(schedule.isCompactionDue(quietMs, burst, 3 * burst, 0)).isFalse();
         assertThat(schedule.isCompactionDue(quietMs, burst, burst, 0)).isTrue();
-        schedule.onCompaction(quietMs, quietMs + 1, burst);
+        schedule.onCompaction(quietMs, quietMs + 1, burst, true);
         assertThat(schedule.isCompactionDue(HOUR_MS, burst + 1, burst, quietMs)).isFalse();
+    }
+
+    @Test
+    void onlyASuccessfulCompactionPostponesTheSnapshot() {
+        schedule.onCompaction(HOUR_MS, HOUR_MS, 1, false);
+        assertThat(schedule.isSnapshotDue(HOUR_MS + 1_000, 1)).isTrue();
+        schedule.onCompaction(HOUR_MS + 5_000, HOUR_MS + 5_000, 1, true);
+        assertThat(schedule.isSnapshotDue(HOUR_MS + 10_000, 2)).isFalse();
     }
 
     @Test
     void slowCompactionsAreSpacedOut() {
         StoreSchedule brief = new StoreSchedule(Duration.ofSeconds(2), 0);
-        brief.onCompaction(0, 6_000, 0);
+        brief.onCompaction(0, 6_000, 0, true);
         assertThat(brief.isCompactionDue(59_000, 1, 1, 0)).isFalse();
         assertThat(brief.isCompactionDue(60_000, 1, 1, 0)).isTrue();
     }
