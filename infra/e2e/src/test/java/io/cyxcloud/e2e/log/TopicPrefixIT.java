@@ -44,9 +44,13 @@ class TopicPrefixIT {
         try (PrefixedCluster cluster = new PrefixedCluster(directory, PREFIX)) {
             cluster.start();
             cluster.run(0, "user", "create", "alice");
+            String created = cluster.run(0, "user", "key", "create", "alice", "--json");
             JsonNode key =
                     Json.MAPPER.readTree(
-                            cluster.run(0, "user", "key", "create", "alice", "--json"));
+                            created.lines()
+                                    .filter(line -> line.startsWith("{"))
+                                    .findFirst()
+                                    .orElseThrow());
             try (TestBucketClient bucket =
                     cluster.bucket(
                             "keys", key.get("accessKey").asText(), key.get("secret").asText())) {
