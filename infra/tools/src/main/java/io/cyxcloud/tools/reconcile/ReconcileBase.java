@@ -136,7 +136,8 @@ final class ReconcileBase {
         writer.writeChangelogs(
                 plan,
                 Stream.of(AggregateKind.values()).flatMap(kind -> images(kind).stream()).toList(),
-                replicas);
+                replicas,
+                false);
         writer.finish();
     }
 

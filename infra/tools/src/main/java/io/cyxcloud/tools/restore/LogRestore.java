@@ -142,7 +142,7 @@ public final class LogRestore {
                             .formatted(plan.recordCount(), plan.rowCount()));
             plan.readRecords(writer::append);
             writer.endAt(Offsets.byPartition(plan.endOffsets()));
-            writer.writeChangelogs(plan, plan.stores(), config.replicationFactor());
+            writer.writeChangelogs(plan, plan.stores(), config.replicationFactor(), true);
             writer.finish();
         }
     }

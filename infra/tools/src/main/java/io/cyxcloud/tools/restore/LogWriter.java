@@ -118,8 +118,12 @@ public final class LogWriter implements AutoCloseable {
     /**
      * Creates the changelogs of some of a plan's stores, and writes the rows from offset 0. Call it
      * after the last {@link #append}, so that the folds do not emit the appended events again.
+     *
+     * @param keepsEvents whether all events of the backup remain valid. A store that was still
+     *     catching up then keeps its own mark, because those events may be only in the archive.
      */
-    public void writeChangelogs(RestorePlan plan, List<StoreImage> images, int replicas)
+    public void writeChangelogs(
+            RestorePlan plan, List<StoreImage> images, int replicas, boolean keepsEvents)
             throws IOException, InterruptedException {
         Changelogs.create(admin, images, replicas);
         byte[] emittedKey = StoreKeys.emittedUpTo().get();
@@ -132,6 +136,9 @@ public final class LogWriter implements AutoCloseable {
                         byte[] key = row.key().toArray();
                         if (commands.isEmpty() || !Arrays.equals(key, emittedKey)) {
                             sendRow(changelog, key, row.value().toArray());
+                        } else if (keepsEvents) {
+                            long marked = ByteBuffer.wrap(row.value().toArray()).getLong();
+                            emitted.merge(commands.get(), marked, Math::max);
                         }
                     });
             long upTo = commands.map(emitted::get).orElse(-1L);
