@@ -35,6 +35,16 @@ public final class LabelReader {
      *     label is encrypted with an unknown key
      */
     public Optional<LabelledChunk> read(ChunkLocation location) throws IOException {
+        return read(location, false);
+    }
+
+    /** Like {@link #read}, but returns empty if an operator destroyed the label's key. */
+    public Optional<LabelledChunk> readUnlessDestroyed(ChunkLocation location) throws IOException {
+        return read(location, true);
+    }
+
+    private Optional<LabelledChunk> read(ChunkLocation location, boolean skipDestroyed)
+            throws IOException {
         int end = location.shardSizeBytes() * location.scheme().dataShards();
         int footerAt = end - LabelFooter.BYTES;
         if (footerAt < 0) {
@@ -46,6 +56,9 @@ public final class LabelReader {
             return Optional.empty();
         }
         byte[] label = bytes(location, footerAt - footer.labelBytes(), footer.labelBytes());
+        if (skipDestroyed && labels.hasDestroyedKey(label)) {
+            return Optional.empty();
+        }
         return labels.decrypt(location.chunk().stream(), label)
                 .map(found -> new LabelledChunk(found, footer.plainBytes(), footer.last()));
     }

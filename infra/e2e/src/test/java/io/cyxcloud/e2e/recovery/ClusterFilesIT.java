@@ -72,9 +72,8 @@ final class ClusterFilesIT {
             }
             assertThat(files.list("files-test/")).containsExactly(LARGE, RACED);
             assertThat(onNodes.list("files-test/")).containsExactly(LARGE, ORPHAN, RACED);
-            assertThat(files.removeOrphans(_ -> false)).isEmpty();
-            assertThat(files.removeOrphans(name -> name.startsWith("files-test/")))
-                    .containsExactly(ORPHAN);
+            assertThat(files.removeOrphans("", _ -> false)).isEmpty();
+            assertThat(files.removeOrphans("files-test/", _ -> true)).containsExactly(ORPHAN);
             assertThat(files.isPurged(List.of(LARGE))).isFalse();
 
             List<String> names = List.of(LARGE, RACED, ORPHAN);

@@ -9,6 +9,7 @@ import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.repair.RepairCommand;
 import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.topic.Topic;
@@ -96,6 +97,10 @@ public final class LogChanges {
         return switch (value) {
             case ObjectCommand.IdleTick _, StreamEvent.ObjectWatermark _, StreamEvent.NodesDown _ ->
                     false;
+            // A rewritten backup file loses the stream that the last step knows it by.
+            case ObjectCommand.CommitObject commit
+                    when commit.condition() instanceof WriteCondition.IfEtag ->
+                    true;
             case ObjectCommand.ForBucket command -> !command.bucket().equals(SystemBucket.ID);
             case ObjectEvent event -> !event.bucket().equals(SystemBucket.ID);
             case StreamEvent.ForStream event -> !SystemBucket.owns(event.stream());

@@ -1,6 +1,8 @@
 package io.cyxcloud.server.checkpoint;
 
 import io.cyxcloud.placement.checkpoint.core.KeptCheckpoints;
+import io.cyxcloud.server.archive.FileArchive;
+import io.cyxcloud.server.archive.core.SegmentName;
 import io.cyxcloud.server.backup.core.LogId;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -13,6 +15,18 @@ import java.util.regex.Pattern;
  */
 record ObsoleteFiles(LogId log, KeptCheckpoints<?> kept) implements Predicate<String> {
     private static final Pattern NAME = Pattern.compile("logs/([^/]+)/(\\w+)/(\\d{10})[-.].*");
+
+    /**
+     * Returns the selection for files that this log does not know. It adds those that an earlier
+     * generation archived after the recovery point; this log has archived what remains of them.
+     */
+    Predicate<String> orphans() {
+        return or(name ->
+                name.startsWith(FileArchive.DIRECTORY)
+                        && SegmentName.parse(name.substring(name.lastIndexOf('/') + 1))
+                                .filter(file -> file.generation() < log.generation())
+                                .isPresent());
+    }
 
     @Override
     public boolean test(String name) {

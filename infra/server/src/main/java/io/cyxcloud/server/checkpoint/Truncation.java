@@ -116,7 +116,7 @@ final class Truncation {
         Set<String> deleted = new TreeSet<>(names);
         hasOrphans = true;
         try {
-            deleted.addAll(context.files().removeOrphans(obsolete));
+            deleted.addAll(context.files().removeOrphans("logs/", obsolete));
             hasOrphans = false;
         } catch (IOException e) {
             if (everywhere) {
@@ -132,8 +132,9 @@ final class Truncation {
     }
 
     /**
-     * Deletes the remains of interrupted writes, unless that was done recently. A fragment is only
-     * deleted by the second search that finds it, which an idle cluster would otherwise never make.
+     * Deletes the remains of interrupted writes and of lost logs, unless that was done recently. A
+     * fragment is only deleted by the second search that finds it, which an idle cluster would
+     * otherwise never make.
      *
      * @param kept null if there are no two verified checkpoints
      */
@@ -147,7 +148,10 @@ final class Truncation {
             var _ =
                     context.files()
                             .removeOrphans(
-                                    kept == null ? _ -> false : new ObsoleteFiles(log, kept));
+                                    "",
+                                    kept == null
+                                            ? _ -> false
+                                            : new ObsoleteFiles(log, kept).orphans());
         } catch (IOException e) {
             LOG.info("Uncommitted backup files stay until the next search: {}", e.getMessage());
         }

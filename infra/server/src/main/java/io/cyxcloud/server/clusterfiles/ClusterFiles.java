@@ -44,6 +44,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,6 +53,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -150,8 +152,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
 
     @Override
     public List<String> list(String prefix) throws IOException {
-        return call(
-                "list " + prefix, () -> objects(prefix).stream().map(ListedObject::key).toList());
+        return call("list " + prefix, () -> List.copyOf(objects(prefix, ListedObject::key)));
     }
 
     @Override
@@ -223,14 +224,18 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
      * Deletes streams that are on the nodes but belong to no file: unfinished writes, and files of
      * a log that was lost. Garbage collection never deletes a system stream that this log did not
      * place, because it may be the only backup of another log. Call this regularly, and only while
-     * the log is intact.
+     * the log is intact. A complete stream stays while a file has its name: it may be a {@link
+     * #rewrite} in progress, or the only copy after a recovery that did not include the rewrite.
      *
+     * @param prefix a top-level directory with its slash, or empty for all files
      * @param obsolete accepts the names that the caller would delete if they existed; it must
      *     reject names that are being written and those of other clusters
      * @return the names whose streams were deleted; see {@link #isPurged}
      */
-    public List<String> removeOrphans(Predicate<String> obsolete) throws IOException {
-        return call("remove orphans", () -> orphans.remove(obsolete, this::committedStreams));
+    public List<String> removeOrphans(String prefix, Predicate<String> obsolete)
+            throws IOException {
+        Predicate<String> unused = obsolete.and(name -> row(name).isEmpty());
+        return call("remove orphans", () -> orphans.remove(prefix, unused, () -> streams(prefix)));
     }
 
     @Override
@@ -384,12 +389,12 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
         return !(reply instanceof ObjectRejected);
     }
 
-    private List<ListedObject> objects(String prefix) {
-        List<ListedObject> objects = new ArrayList<>();
+    private <T> List<T> objects(String prefix, Function<ListedObject, T> field) {
+        List<T> objects = new ArrayList<>();
         ListQuery query = new ListQuery(SystemBucket.ID, prefix, "", "", ListQuery.KEYS_MAX);
         while (true) {
             ObjectPage page = metadata.list(query);
-            objects.addAll(page.entries());
+            page.entries().forEach(object -> objects.add(field.apply(object)));
             if (!page.truncated()) {
                 return objects;
             }
@@ -397,10 +402,8 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
         }
     }
 
-    private Set<StreamId> committedStreams() {
-        return objects("").stream()
-                .map(object -> StreamId.parse(object.etag()))
-                .collect(Collectors.toSet());
+    private Set<StreamId> streams(String prefix) {
+        return new HashSet<>(objects(prefix, object -> StreamId.parse(object.etag())));
     }
 
     private Optional<ObjectRow> row(String name) {

@@ -62,10 +62,10 @@ final class FileRead {
                         "backup");
     }
 
-    /** Returns the stream's label; empty if the stream is damaged. */
+    /** Returns the stream's label; empty if the stream is damaged or its key was destroyed. */
     Optional<LabelledChunk> label() throws IOException {
         try {
-            return path.labels().read(location).filter(LabelledChunk::last);
+            return path.labels().readUnlessDestroyed(location).filter(LabelledChunk::last);
         } catch (IngestException e) {
             requireDamage(e);
             return Optional.empty();

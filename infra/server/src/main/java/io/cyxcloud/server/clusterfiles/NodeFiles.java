@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -167,7 +168,11 @@ public final class NodeFiles implements BackupStore, AutoCloseable {
     }
 
     RangeListing listing(ShardRange range) throws IOException {
-        return RangeListing.of(inventory, inventory.nodes(), range);
+        return listing(range, Set.of());
+    }
+
+    RangeListing listing(ShardRange range, Set<StreamId> omitted) throws IOException {
+        return RangeListing.of(inventory, inventory.nodes(), range, omitted);
     }
 
     /**

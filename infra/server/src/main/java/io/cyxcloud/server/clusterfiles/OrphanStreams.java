@@ -8,6 +8,7 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.shardstore.client.ShardClient;
+import io.cyxcloud.shardstore.protocol.ShardRange;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.InstantSource;
@@ -28,8 +29,9 @@ import java.util.stream.Collectors;
  * Deletes system streams that belong to no file. Thread-safe.
  *
  * <p>A stream with a readable label is deleted if the caller declares its name obsolete. A fragment
- * has too few shards to reveal its name. It is deleted once it has stayed a fragment for longer
- * than a writer's lease while all nodes responded, and only in a directory that this log uses.
+ * has too few shards to reveal its name, or a destroyed key. It is deleted once it has stayed a
+ * fragment for longer than a writer's lease while all nodes responded, and only in a directory that
+ * this log uses.
  */
 final class OrphanStreams {
     private static final int DIRECTORIES_MAX = 1_024;
@@ -59,37 +61,42 @@ final class OrphanStreams {
     /**
      * Deletes the orphans, and returns the names of those that had one.
      *
-     * @param committedStreams returns the streams of all files; called after the nodes are listed
+     * @param prefix a top-level directory with its slash, or empty for all files
+     * @param committedStreams returns the streams of the files with the prefix; called before the
+     *     nodes are listed, and again afterwards if they have other streams
      */
     synchronized List<String> remove(
-            Predicate<String> obsolete, Supplier<Set<StreamId>> committedStreams)
+            String prefix, Predicate<String> obsolete, Supplier<Set<StreamId>> committedStreams)
             throws IOException {
-        RangeListing all = files.listing(FileStreamIds.ofPrefix(""));
-        Set<StreamId> committed = committedStreams.get();
+        ShardRange range = FileStreamIds.ofPrefix(prefix);
+        RangeListing all = files.listing(range, committedStreams.get());
+        Set<StreamId> committed = all.streams().isEmpty() ? Set.of() : committedStreams.get();
         List<StreamShards> unknown =
                 all.streams().stream().filter(one -> !committed.contains(one.stream())).toList();
         NodeFiles.Writes writes =
                 files.writes(new RangeListing(unknown, all.nodeCount(), all.unreachable()));
         Set<String> names = new TreeSet<>();
         for (NodeFiles.Write write : writes.complete()) {
-            if (obsolete.test(write.name())) {
+            if (write.name().startsWith(prefix) && obsolete.test(write.name())) {
                 delete(write.shards());
                 onDeleted(write.name());
                 names.add(write.name());
             }
         }
         if (all.unreachable().isEmpty()) {
-            removeFragments(writes.unreadable(), committed);
+            removeFragments(range, writes.unreadable(), committed);
         }
         return List.copyOf(names);
     }
 
-    private void removeFragments(List<StreamShards> fragments, Set<StreamId> committed)
+    private void removeFragments(
+            ShardRange range, List<StreamShards> fragments, Set<StreamId> committed)
             throws IOException {
         Set<Long> directories =
                 committed.stream().map(FileStreamIds::directory).collect(Collectors.toSet());
         long nowMs = clock.millis();
-        Map<StreamId, Long> seen = new HashMap<>();
+        Map<StreamId, Long> seen = new HashMap<>(fragmentSinceMs);
+        seen.keySet().removeIf(stream -> range.contains(new ShardId(new ChunkId(stream, 0), 0)));
         for (StreamShards fragment : fragments) {
             long directory = FileStreamIds.directory(fragment.stream());
             long sinceMs = fragmentSinceMs.getOrDefault(fragment.stream(), nowMs);

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -41,6 +42,13 @@ record RangeListing(List<StreamShards> streams, int nodeCount, Map<NodeId, Strin
     /** Lists a range on all the given nodes concurrently. */
     static RangeListing of(ShardInventory inventory, List<NodeInfo> nodes, ShardRange range)
             throws IOException {
+        return of(inventory, nodes, range, Set.of());
+    }
+
+    /** Lists a range without some streams, which need no memory and do not count as shards. */
+    static RangeListing of(
+            ShardInventory inventory, List<NodeInfo> nodes, ShardRange range, Set<StreamId> omitted)
+            throws IOException {
         Map<StreamId, StreamShards> streams = new HashMap<>();
         Map<NodeId, String> unreachable = new TreeMap<>();
         ArrayDeque<Page> pages = new ArrayDeque<>();
@@ -61,13 +69,17 @@ record RangeListing(List<StreamShards> streams, int nodeCount, Map<NodeId, Strin
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("interrupted while listing shards");
             }
-            shardCount += page.shards().size();
+            for (ShardPage.Entry entry : page.shards()) {
+                if (!omitted.contains(entry.id().chunk().stream())) {
+                    add(streams, node, entry);
+                    shardCount++;
+                }
+            }
             if (shardCount > SHARDS_MAX) {
                 throw new IOException(
                         "the backup has more than %,d shards: reduce log.archiveRetention"
                                 .formatted(SHARDS_MAX));
             }
-            page.shards().forEach(entry -> add(streams, node, entry));
             if (page.more()) {
                 ShardRange rest = range.resumeAfter(page.shards().getLast().id());
                 pages.add(new Page(node, inventory.list(node, rest)));

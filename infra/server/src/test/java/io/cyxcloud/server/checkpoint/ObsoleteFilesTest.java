@@ -3,6 +3,7 @@ package io.cyxcloud.server.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.placement.checkpoint.core.KeptCheckpoints;
+import io.cyxcloud.server.archive.core.SegmentName;
 import io.cyxcloud.server.backup.core.LogId;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,20 @@ class ObsoleteFilesTest {
                         "logs/000000-a-b/steps/0000000005.json",
                         "logs/000000-a-b/steps/0000000006-ab.avro",
                         "archive/cyx.placements/0/0000000001-ab.avro");
+    }
+
+    @Test
+    void anUnknownArchiveFileIsObsoleteIfAnEarlierGenerationWroteIt() {
+        ObsoleteFiles obsolete = new ObsoleteFiles(new LogId(1, "new"), KEPT);
+        assertThat(obsolete).rejects(archived(0));
+        assertThat(obsolete.orphans())
+                .accepts(archived(0), "logs/000000-old/steps/0000000077.json")
+                .rejects(archived(1), archived(2));
+        assertThat(new ObsoleteFiles(new LogId(0, "new"), KEPT).orphans()).rejects(archived(0));
+    }
+
+    private static String archived(long generation) {
+        return "archive/cyx.placements/0/" + new SegmentName(generation, 0, 9, 1, "0".repeat(16));
     }
 
     @Test

@@ -10,7 +10,9 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.KeyFile;
 import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.ingest.keys.KeySet;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
@@ -19,8 +21,10 @@ import io.cyxcloud.testkit.Seeds;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -139,6 +143,33 @@ final class NodeFilesTest {
         assertThatThrownBy(() -> new NodeFiles(nodes, wrong, () -> {}).list(""))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("key file");
+    }
+
+    @Test
+    void aStreamWithADestroyedKeyDoesNotBlockOtherFiles() throws IOException {
+        var _ = nodes.write(keys, NAME, STANDARD, content);
+        String version = manifest().key().kekId();
+        Path file = directory.resolve("master.key");
+        var _ = KeyFile.change(file, null, set -> set.rotate(KeySet.MASTER, 0).destroy(version, 0));
+        KeyRing rotated = FileKeyProvider.open(file);
+        var _ = nodes.write(rotated, "logs/a/other", STANDARD, content);
+
+        NodeFiles files = new NodeFiles(nodes, rotated, () -> {});
+        assertThat(files.list("logs/")).containsExactly("logs/a/other");
+        assertThat(files.unreadableCount("logs/")).isOne();
+        assertThatThrownBy(() -> files.find(NAME)).isInstanceOf(OperatorException.class);
+    }
+
+    @Test
+    void aListingOmitsKnownStreams() throws IOException {
+        Set<StreamId> known = new HashSet<>();
+        for (int i = 0; i < 7; i++) {
+            known.add(nodes.write(keys, "archive/t/0/" + i, STANDARD, content));
+        }
+        StreamId unknown = nodes.write(keys, "archive/t/0/other", STANDARD, content);
+        assertThat(files().listing(FileStreamIds.ofPrefix(""), known).streams())
+                .extracting(StreamShards::stream)
+                .containsExactly(unknown);
     }
 
     @Test
