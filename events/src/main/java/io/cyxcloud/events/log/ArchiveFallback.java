@@ -72,6 +72,10 @@ final class ArchiveFallback {
         // The next poll fails again for any other partition.
         var first = failure.offsetOutOfRangePartitions().entrySet().iterator().next();
         TopicPartition partition = first.getKey();
+        if (consumer.paused().contains(partition)) {
+            // A fetch from before the pause failed. The next one fails again after the resume.
+            return ConsumerRecords.empty();
+        }
         long offset = first.getValue();
         long liveFrom = consumer.beginningOffsets(List.of(partition)).getOrDefault(partition, 0L);
         if (offset >= liveFrom) {

@@ -13,9 +13,9 @@ public sealed interface TargetAddress {
 
     /**
      * Matches the topics of an event log with any topic prefix. Client-controlled records there
-     * would break that cluster.
+     * would break that cluster, and our brokers deny these names to the notifications role.
      */
-    Pattern RESERVED = Pattern.compile("(^|[._-])cyx(\\.|-.*-changelog$)");
+    Pattern RESERVED = Pattern.compile("cyx[.-]");
 
     Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
 

@@ -92,7 +92,13 @@ class NotificationDelivererTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"kafka:cyx.object-commands", "kafka:__consumer_offsets", "ftp://h", "x"})
+            strings = {
+                "kafka:cyx.object-commands",
+                "kafka:cyx-audit",
+                "kafka:__consumer_offsets",
+                "ftp://h",
+                "x"
+            })
     void rejectsInvalidOrReservedAddresses(String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> TargetAddress.parse(text));
     }
