@@ -17,7 +17,6 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.state.UploadRow;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.SystemBucket;
@@ -167,9 +166,9 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     }
 
     private void storeForErasures(Decided decided, CommandTimestamp at) {
-        UploadRow upload = decided.before().upload();
-        if (upload != null && decided.command() instanceof ForKey command) {
-            DiscardedParts.store(history, command, upload.upload(), decided.streamEvents(), at);
+        if (decided.command() instanceof ForKey command) {
+            DiscardedStreams.store(
+                    history, command, decided.before().row(), decided.streamEvents(), at);
         }
         for (ObjectEvent event : decided.events()) {
             if (event instanceof ObjectErased erased && !erased.bucket().equals(SystemBucket.ID)) {

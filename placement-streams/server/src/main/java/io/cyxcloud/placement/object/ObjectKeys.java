@@ -3,6 +3,7 @@ package io.cyxcloud.placement.object;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
@@ -32,7 +33,7 @@ import org.apache.kafka.common.utils.Bytes;
  * 'k'  bucket(16) escaped-key until(8) offset(8)  history row, superseded by that command
  * 'l'  bucket(16) escaped-key pack(16) entry(2)   pack entry that a version was relocated from;
  *      version(16)                                the value is its sequence
- * 'm'  bucket(16) escaped-key upload(16)          streams of the parts that a command discarded
+ * 'm'  bucket(16) escaped-key owner(16)           released streams that no history row has
  *      offset(8)
  * 'n'  bucket(16) escaped-key                     sequence of the null version, if it is in 'v'
  * 'o'  bucket(16) key                             current version, if it is an object; UTF-8, so
@@ -228,25 +229,25 @@ final class ObjectKeys {
         return new FormerPack(new VersionId(new UUID(key.getLong(), key.getLong())), pack);
     }
 
-    static Bytes discardedParts(BucketId bucket, String key, UploadId upload, long offset) {
+    static Bytes discardedStreams(BucketId bucket, String key, OwnerId owner, long offset) {
         return new KeyBuilder('m')
                 .uuid(bucket.value())
                 .escaped(key)
-                .uuid(upload.value())
+                .uuid(owner.value())
                 .number(offset)
                 .key();
     }
 
-    /** Returns the key prefix of the discarded parts of an object key. */
-    static Bytes discardedPartsOfKey(BucketId bucket, String key) {
+    /** Returns the key prefix of the discarded streams of an object key. */
+    static Bytes discardedStreamsOfKey(BucketId bucket, String key) {
         return new KeyBuilder('m').uuid(bucket.value()).escaped(key).key();
     }
 
-    /** Extracts the upload from the key of discarded parts. */
-    static UploadId discardedPartsUpload(Bytes row) {
+    /** Extracts the owner from the key of discarded streams. */
+    static OwnerId discardedStreamsOwner(Bytes row) {
         ByteBuffer key =
                 ByteBuffer.wrap(row.get(), row.get().length - UUID_BYTES - Long.BYTES, UUID_BYTES);
-        return new UploadId(new UUID(key.getLong(), key.getLong()));
+        return new OwnerId(new UUID(key.getLong(), key.getLong()));
     }
 
     static Bytes pendingErasure(long offset) {

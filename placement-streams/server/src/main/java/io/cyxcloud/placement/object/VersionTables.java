@@ -113,7 +113,7 @@ public final class VersionTables {
                     0,
                     bodies.removed(bucket, key, rowsMax),
                     bodies.formerPacks(bucket, key, rowsMax),
-                    DiscardedParts.load(rows, bucket, key, ErasureDecider.PARTS_MAX + 1));
+                    DiscardedStreams.load(rows, bucket, key, ErasureDecider.DISCARDED_MAX + 1));
         }
         if (command instanceof RelocateData relocate) {
             RemovedRow removed = bodies.removed(bucket, key, relocate.version().id());

@@ -36,6 +36,7 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.CommandLog;
@@ -162,6 +163,13 @@ final class PackFixture implements CommandLog, EndOffsetSource {
 
     List<Packed> pack(int entryCount) {
         return pack(Stream.generate(() -> inline().key()).limit(entryCount).toList());
+    }
+
+    /** Places a stream of one chunk. */
+    Streamed streamed() {
+        StreamManifest stream = Given.stream(++idCount, 400);
+        placements.append(StreamWrites.placed(stream.stream(), nowMs, nowMs + LEASE_MS), nowMs);
+        return new Streamed(List.of(stream));
     }
 
     Inline inline() {

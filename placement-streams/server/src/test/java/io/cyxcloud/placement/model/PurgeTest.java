@@ -1,10 +1,16 @@
 package io.cyxcloud.placement.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import io.cyxcloud.events.bucket.BucketRules;
+import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.object.ObjectBody.Packed;
+import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
+import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
+import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.query.CompactionReason;
 import io.cyxcloud.events.query.MetadataQuery.FindRemnants;
 import io.cyxcloud.events.query.MetadataResponse.ErasuresResponse;
@@ -12,6 +18,7 @@ import io.cyxcloud.events.query.RemnantKind;
 import io.cyxcloud.events.query.StoredVersion;
 import io.cyxcloud.events.state.ErasureRow;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -136,6 +143,50 @@ final class PurgeTest {
         at.erase("secret");
 
         assertThat(at.remnants(at.nowMs).keySet()).isEqualTo(packs);
+    }
+
+    @Test
+    void anErasureDeletesANoncurrentVersionThatWasDeletedBefore() {
+        var versioned = new BucketRules(1, BucketVersioning.ENABLED, false, null);
+        at.broadcast(() -> new ApplyBucketRules(at.command(), at.bucket, versioned));
+        Streamed old = at.streamed();
+        at.put("secret", old, 0);
+        ExactVersion version = currentVersion("secret");
+        at.put("secret", at.inline(), 0);
+        at.advance(310);
+        at.metadata.execute(
+                new DeleteObject(
+                        at.command(), at.bucket, "secret", new Always(), at.nowMs, version, false));
+        assertThat(at.sweep()).isEmpty();
+
+        at.erase("secret");
+
+        assertThat(at.remnants(at.nowMs))
+                .isEqualTo(Map.of(old.streams().getFirst().stream(), RemnantKind.DELETING));
+    }
+
+    @Test
+    void anErasureDeletesTheStreamsThatAVersionWasRelocatedFrom() {
+        Streamed old = at.streamed();
+        Streamed moved = at.streamed();
+        at.put("secret", old, 0);
+        at.metadata.execute(
+                new RelocateData(
+                        at.command(),
+                        at.bucket,
+                        "secret",
+                        currentVersion("secret"),
+                        old.firstStream(),
+                        moved));
+        assertThat(at.sweep()).isEmpty();
+
+        at.erase("secret");
+
+        assertThat(at.remnants(at.nowMs)).containsOnlyKeys(old.firstStream(), moved.firstStream());
+    }
+
+    private ExactVersion currentVersion(String key) {
+        return new ExactVersion(at.current(key).sequence(), at.current(key).id());
     }
 
     private List<ErasuresResponse> pending() {

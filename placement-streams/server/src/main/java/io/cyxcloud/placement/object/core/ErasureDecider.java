@@ -1,19 +1,19 @@
 package io.cyxcloud.placement.object.core;
 
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
-import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
-import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.ArrayList;
@@ -38,8 +38,8 @@ public final class ErasureDecider {
      */
     public static final int ROWS_MAX = 10_000;
 
-    /** The maximum number of discarded parts that one command releases: ten aborted uploads. */
-    public static final int PARTS_MAX = 100_000;
+    /** The maximum number of discarded streams that one command releases: ten aborted uploads. */
+    public static final int DISCARDED_MAX = 100_000;
 
     private ErasureDecider() {}
 
@@ -56,19 +56,19 @@ public final class ErasureDecider {
                                     .formatted(ROWS_MAX)
                             + " wait until the oldest have left the history window");
         }
-        if (history.discardedParts().size() > PARTS_MAX) {
+        if (history.discardedStreams().size() > DISCARDED_MAX) {
             return rejected(
                     Rejection.INVALID_ARGUMENT,
-                    "the key has more than %,d discarded parts: wait until the oldest have left the history window"
-                            .formatted(PARTS_MAX));
+                    "the key has more than %,d discarded parts and versions: wait until the oldest have left the history window"
+                            .formatted(DISCARDED_MAX));
         }
         List<ObjectRow> live = liveObjects(state);
         List<ObjectRow> all = new ArrayList<>(live);
         all.addAll(history.rows());
         history.removed().forEach(removed -> all.add(removed.row()));
         Set<VersionId> named = ids(all.stream().filter(row -> isNamed(row, erase.version())));
-        boolean erasesParts = erase.version() == null && !history.discardedParts().isEmpty();
-        if (named.isEmpty() && !erasesParts) {
+        boolean erasesDiscarded = erase.version() == null && !history.discardedStreams().isEmpty();
+        if (named.isEmpty() && !erasesDiscarded) {
             return erase.version() == null
                     ? rejected(Rejection.NO_SUCH_KEY, "the key has no live or historical versions")
                     : rejected(Rejection.NO_SUCH_VERSION, erase.version().text());

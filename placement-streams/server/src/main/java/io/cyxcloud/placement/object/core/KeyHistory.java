@@ -3,8 +3,8 @@ package io.cyxcloud.placement.object.core;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.RemovedRow;
+import io.cyxcloud.events.value.OwnerId;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param removed removed versions with inline or packed bodies: all of them, without inline bytes,
  *     for an erasure, and the named one for a relocation
  * @param formerPacks the packs that the key's versions were relocated from, loaded for erasures
- * @param discardedParts the parts that did not become part of a version, loaded for erasures
+ * @param discardedStreams released streams without a history row, loaded for erasures
  */
 public record KeyHistory(
         List<ObjectRow> rows,
@@ -31,12 +31,12 @@ public record KeyHistory(
         long erasedMs,
         List<RemovedRow> removed,
         List<FormerPack> formerPacks,
-        List<DiscardedPart> discardedParts) {
+        List<DiscardedStream> discardedStreams) {
     /** A pack that may still hold a copy of a version's bytes. */
     public record FormerPack(VersionId version, StreamId pack) {}
 
-    /** A replaced, omitted or aborted part, whose shards may still exist. */
-    public record DiscardedPart(UploadId upload, StreamId stream) {}
+    /** A released stream without a history row, whose shards may still exist. */
+    public record DiscardedStream(OwnerId owner, StreamId stream) {}
 
     public static final KeyHistory UNKNOWN = new KeyHistory(List.of(), Set.of(), 0);
 
@@ -45,7 +45,7 @@ public record KeyHistory(
         erased = Set.copyOf(erased);
         removed = List.copyOf(removed);
         formerPacks = List.copyOf(formerPacks);
-        discardedParts = List.copyOf(discardedParts);
+        discardedStreams = List.copyOf(discardedStreams);
     }
 
     /** Creates a history without removed or relocated versions. */
@@ -72,7 +72,7 @@ public record KeyHistory(
         List<RemovedRow> updated = new ArrayList<>(removed);
         updated.set(
                 updated.indexOf(old), new RemovedRow(old.row().withBody(body), old.removedMs()));
-        return new KeyHistory(rows, erased, erasedMs, updated, formerPacks, discardedParts);
+        return new KeyHistory(rows, erased, erasedMs, updated, formerPacks, discardedStreams);
     }
 
     KeyHistory without(Set<VersionId> erasedIds, long atMs) {
@@ -82,6 +82,6 @@ public record KeyHistory(
                 atMs,
                 removed.stream().filter(one -> !erasedIds.contains(one.row().id())).toList(),
                 formerPacks,
-                discardedParts);
+                discardedStreams);
     }
 }

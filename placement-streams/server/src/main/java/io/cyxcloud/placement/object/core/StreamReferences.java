@@ -1,8 +1,9 @@
 package io.cyxcloud.placement.object.core;
 
+import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
-import io.cyxcloud.events.chunk.StreamEvent;
+import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
@@ -20,7 +21,6 @@ import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
-import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.state.ObjectRow;
@@ -109,7 +109,7 @@ public final class StreamReferences {
                         releaseParts(aborted.upload(), parts, Set.of(), position, derived);
                 case ObjectErased erased -> {
                     releaseErased(before, erased, position, derived);
-                    releaseDiscardedParts(before, position, derived);
+                    releaseDiscardedStreams(before, position, derived);
                     PackReferences.erase(before, erased, position, derived);
                 }
                 case DataRelocated moved -> {
@@ -202,10 +202,10 @@ public final class StreamReferences {
     }
 
     /**
-     * Releases the discarded parts of all uploads, whichever versions are erased, because no
-     * request can read them. A part that a delayed retry has committed again is not discarded.
+     * Releases the key's discarded streams, whichever versions are erased, because no new request
+     * can read them. That excludes a stream that a version or a history row has.
      */
-    private static void releaseDiscardedParts(
+    private static void releaseDiscardedStreams(
             ObjectState before, CommandPosition position, List<StreamEvent> derived) {
         Set<StreamId> seen = new HashSet<>();
         before.history().rows().forEach(row -> seen.addAll(streamsOf(row)));
@@ -214,12 +214,12 @@ public final class StreamReferences {
                 seen.addAll(streamsOf(row));
             }
         }
-        for (KeyHistory.DiscardedPart part : before.history().discardedParts()) {
-            if (seen.add(part.stream())) {
+        for (KeyHistory.DiscardedStream one : before.history().discardedStreams()) {
+            if (seen.add(one.stream())) {
                 derived.add(
                         new StreamReleased(
-                                part.stream(),
-                                OwnerId.of(part.upload()),
+                                one.stream(),
+                                one.owner(),
                                 position.partition(),
                                 position.offset(),
                                 position.timeMs(),
@@ -228,7 +228,8 @@ public final class StreamReferences {
         }
     }
 
-    private static OwnerId ownerOf(ObjectRow row) {
+    /** Returns the owner of the references to a version's streams. */
+    public static OwnerId ownerOf(ObjectRow row) {
         UploadId upload = row.fromUpload();
         return upload == null ? OwnerId.of(row.id()) : OwnerId.of(upload);
     }

@@ -170,17 +170,17 @@ class StreamReferencesTest {
     }
 
     @Test
-    void erasureReleasesDiscardedPartsUnlessAnotherVersionUsesThem() {
+    void erasureReleasesDiscardedStreamsUnlessAnotherVersionUsesThem() {
         start();
         var _ = part(1, 11);
         var _ = complete(Given.part(1, 11, PART_BYTES));
         ObjectRow past = requireNonNull(state.row());
         var _ = commit(2);
-        List<KeyHistory.DiscardedPart> parts =
+        List<KeyHistory.DiscardedStream> parts =
                 Stream.of(11, 12)
                         .map(id ->
-                                new KeyHistory.DiscardedPart(
-                                        Given.upload(1), new StreamId(Given.id(id))))
+                                new KeyHistory.DiscardedStream(
+                                        upload(), new StreamId(Given.id(id))))
                         .toList();
         state =
                 state.withHistory(
