@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
-import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.PackLabel;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.value.ChunkId;

@@ -1,6 +1,7 @@
 package io.cyxcloud.events.purge;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cyxcloud.events.purge.PurgeEvent.InstanceForgotten;
 import io.cyxcloud.events.purge.PurgeEvent.InstanceReported;
 import io.cyxcloud.events.purge.PurgeEvent.PurgeFinished;

@@ -1,6 +1,7 @@
 package io.cyxcloud.e2e.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.server.clusterfiles.NodeFiles;
 import io.cyxcloud.server.clusterfiles.OfflineDisks;

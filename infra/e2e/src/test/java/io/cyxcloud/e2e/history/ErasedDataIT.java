@@ -3,6 +3,7 @@ package io.cyxcloud.e2e.history;
 import static io.cyxcloud.testkit.cluster.TestBucketClient.content;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 import io.cyxcloud.cli.dev.DevDirectory;
 import io.cyxcloud.e2e.history.DiskSearch.Hit;
 import io.cyxcloud.events.chunk.ChunkLocation;

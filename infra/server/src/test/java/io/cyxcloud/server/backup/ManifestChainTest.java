@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.backup.ManifestChain.Link;
 import io.cyxcloud.server.backup.core.StepManifest;
+import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

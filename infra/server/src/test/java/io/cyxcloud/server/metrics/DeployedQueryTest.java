@@ -1,6 +1,7 @@
 package io.cyxcloud.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.query.ChunkCount;

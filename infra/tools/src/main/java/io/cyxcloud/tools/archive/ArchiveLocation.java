@@ -1,8 +1,8 @@
 package io.cyxcloud.tools.archive;
 
-import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.backup.BackupStore;
 import io.cyxcloud.server.backup.DirectoryBackupStore;
+import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.tools.transfer.S3Bucket;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;

@@ -1,10 +1,10 @@
 package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
-import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;

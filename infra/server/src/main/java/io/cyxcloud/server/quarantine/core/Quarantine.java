@@ -2,11 +2,11 @@ package io.cyxcloud.server.quarantine.core;
 
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.AlertKind;
+import io.cyxcloud.events.quarantine.QuarantineEvent;
 import io.cyxcloud.events.quarantine.QuarantineEvent.NewerRecordFound;
 import io.cyxcloud.events.quarantine.QuarantineEvent.NewerRecordPassed;
 import io.cyxcloud.events.quarantine.QuarantineEvent.QuarantineAcknowledged;
 import io.cyxcloud.events.quarantine.QuarantineEvent.RecordsQuarantined;
-import io.cyxcloud.events.quarantine.QuarantineEvent;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.cyxcloud.server.erasure.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.purge.PurgeEvent.InstanceReported;

@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.client.routing;
 
+import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataQuery.FindAlerts;
 import io.cyxcloud.events.query.MetadataQuery.FindBucket;
 import io.cyxcloud.events.query.MetadataQuery.FindBucketOutcome;
@@ -28,9 +29,8 @@ import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.events.query.MetadataQuery.ListUploads;
 import io.cyxcloud.events.query.MetadataQuery.ListVersions;
 import io.cyxcloud.events.query.MetadataQuery.RelocationQuery;
-import io.cyxcloud.events.query.MetadataQuery;
-import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.trace.TraceContext;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.QueryEndpoint;

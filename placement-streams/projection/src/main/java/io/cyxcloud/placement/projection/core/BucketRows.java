@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.projection.core;
 
+import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketEvent.BucketConfigured;
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
@@ -7,8 +8,8 @@ import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionCancelled;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionStarted;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesAnnounced;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesChanged;
-import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketVersioning;
+import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyStatusChanged;
@@ -17,7 +18,6 @@ import io.cyxcloud.events.identity.IdentityEvent.SecretRewrapped;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
-import io.cyxcloud.events.identity.IdentityEvent;
 
 /** Projects buckets and users. Deleted buckets and users keep their rows. */
 final class BucketRows {

@@ -2,6 +2,7 @@ package io.cyxcloud.placement.identity.core;
 
 import io.cyxcloud.events.identity.AccessKeyRow;
 import io.cyxcloud.events.identity.AccessKeyStatus;
+import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyStatusChanged;
@@ -9,7 +10,6 @@ import io.cyxcloud.events.identity.IdentityEvent.SecretRewrapped;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
-import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.value.Quota;
 import java.util.ArrayList;

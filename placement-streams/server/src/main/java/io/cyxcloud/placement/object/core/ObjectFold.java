@@ -2,6 +2,7 @@ package io.cyxcloud.placement.object.core;
 
 import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.notification.BucketNotifications;
+import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
@@ -19,7 +20,6 @@ import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
-import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.state.FenceRow;
