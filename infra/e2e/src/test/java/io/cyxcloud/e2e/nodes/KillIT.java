@@ -76,9 +76,6 @@ class KillIT {
                                 "dev.processes=" + PROCESSES,
                                 "dev.javaFlags=" + String.join(",", ShortLivedJvmFlags.FLAGS),
                                 "dev.restart=false",
-                                "log.checkpoints=true",
-                                "log.backupEvery=2s",
-                                "log.checkpointEvery=10s",
                                 "dev.nodes=" + NODES,
                                 // A kill may interrupt a shard push. Uncommitted data is deleted
                                 // after the lease; a committed chunk reports the missing shard
