@@ -75,7 +75,7 @@ class CyxCloudTest {
     @Test
     void reportsLocationWithoutExport(@TempDir Path directory) {
         assertThat(run("log", "verify", "--from", directory.toString())).isEqualTo(1);
-        assertThat(err.toString()).contains("there is no export in " + directory);
+        assertThat(err.toString()).contains("there is no log in " + directory);
         assertThat(run("log", "verify", "--from", "s3:///x")).isEqualTo(1);
         assertThat(err.toString()).contains("'s3:///x' has no bucket name");
     }

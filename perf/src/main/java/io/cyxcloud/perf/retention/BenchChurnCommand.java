@@ -106,6 +106,8 @@ public final class BenchChurnCommand implements Callable<Integer> {
         String window = seconds + "s";
         String tenth = seconds * 100 + "ms";
         return Map.of(
+                "log.checkpoints",
+                "true",
                 "placement.horizon",
                 window,
                 "kafka.transientSize",

@@ -39,6 +39,7 @@ public final class BenchSpaceCommand implements Callable<Integer> {
             Map.of(
                     "ingest.packAfter", "5s",
                     "ingest.packEvery", "5s",
+                    "log.checkpoints", "true",
                     "placement.horizon", "10s",
                     "log.retention", "1m");
 

@@ -28,9 +28,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Manages the master key file, whose keys wrap the data keys. */
-@Command(
-        name = "keys",
-        description = "Create, rotate, destroy, lock, split and recover the master keys.")
+@Command(name = "keys", description = "Create, rotate, destroy, lock and escrow the master keys.")
 public final class KeysCommand {
     private static final String CLUSTER_KEY_FILE =
             "Needs a running cluster. The key file is ingest.keyFile, with ingest.keyPassphrase.";

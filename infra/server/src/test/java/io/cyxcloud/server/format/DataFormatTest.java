@@ -35,7 +35,7 @@ class DataFormatTest {
             Files.writeString(root.resolve(DATA.get(kind)), "data");
             kind.require(root);
         }
-        assertThat(root.resolve("node-format-3")).isEmptyFile();
+        assertThat(root.resolve("node-format-4")).isEmptyFile();
     }
 
     @Test
@@ -54,9 +54,9 @@ class DataFormatTest {
 
     @Test
     void rejectsANewerFormat() throws IOException {
-        Files.createFile(root.resolve("node-format-4"));
+        Files.createFile(root.resolve("node-format-5"));
         assertThatThrownBy(() -> DataFormat.NODE.require(root))
-                .hasMessageContaining("has data format 4");
+                .hasMessageContaining("has data format 5");
     }
 
     @Test
