@@ -2,6 +2,7 @@ package io.cyxcloud.events.log;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -102,6 +103,27 @@ public final class RecordCursor implements AutoCloseable {
     public long beginning() {
         truncatedBefore = reader.beginningOffsets(List.of(partition)).getOrDefault(partition, 0L);
         return truncatedBefore;
+    }
+
+    /**
+     * Returns whether these partitions have all records that were ever written to them. A first
+     * offset of 0 does not prove that: a killed broker can forget a deletion, and then shows the
+     * padding with which a restore replaced the truncated records. Changes the selected partition.
+     */
+    public boolean areComplete(Collection<TopicPartition> partitions) {
+        return partitions.stream().allMatch(this::isComplete);
+    }
+
+    private boolean isComplete(TopicPartition next) {
+        var _ = open(next);
+        if (beginning() > 0) {
+            return false;
+        }
+        ConsumerRecord<byte[], byte[]> first = at(0);
+        return first == null
+                || first.timestamp() != 0
+                || first.value() == null
+                || first.value().length > 0;
     }
 
     /** Returns whether an offset precedes the partition's first offset. */

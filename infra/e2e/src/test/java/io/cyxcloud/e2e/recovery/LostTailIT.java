@@ -11,6 +11,7 @@ import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
@@ -24,11 +25,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -213,9 +218,19 @@ class LostTailIT {
             putAll(objects, OTHER_BYTES);
             Map<Path, Long> before = files.sizes("cyx.object-commands");
             putAll(objects, OLD_BYTES);
+            Map<TopicPartition, RecordsToDelete> truncated = new HashMap<>();
+            try (LogReader log = new LogReader(cluster.kafka(), Map.of())) {
+                log.beginningOffsets(log.partitions(Topics.OBJECT_COMMANDS.name()))
+                        .forEach((p, start) ->
+                                truncated.put(p, RecordsToDelete.beforeOffset(start)));
+            }
             cluster.roles().stop("broker");
             files.truncate(before);
             cluster.roles().start("broker");
+            // A killed broker forgets the deletions of its last minute.
+            try (Admin admin = Admin.create(cluster.kafka().with(Map.of()))) {
+                var _ = admin.deleteRecords(truncated).all().get();
+            }
         }
         awaitAlert();
 

@@ -110,7 +110,7 @@ class ProcessMonitorTest {
         Object[] values = metric.labels().toArray();
         MeterGroup group = monitor.meters().group();
         switch (metric.type()) {
-            case COUNTER -> group.counter(metric, values).increment();
+            case COUNTER -> group.functionCounter(metric, () -> 1, values);
             case GAUGE -> group.gauge(metric, () -> 1, values);
             case HISTOGRAM -> group.timer(metric, values).record(Duration.ZERO);
         }

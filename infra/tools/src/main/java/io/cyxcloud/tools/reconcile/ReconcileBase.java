@@ -3,7 +3,6 @@ package io.cyxcloud.tools.reconcile;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.topic.Topic;
@@ -80,8 +79,8 @@ final class ReconcileBase {
             Collection<TopicPartition> sources,
             Consumer<String> progress)
             throws IOException {
-        try (LogReader reader = new LogReader(kafka, Map.of())) {
-            if (reader.beginningOffsets(sources).values().stream().allMatch(start -> start == 0)) {
+        try (RecordCursor log = RecordCursor.committed(kafka, TIMEOUT)) {
+            if (log.areComplete(sources)) {
                 return Optional.empty();
             }
         }

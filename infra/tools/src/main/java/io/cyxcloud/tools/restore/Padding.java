@@ -115,6 +115,7 @@ final class Padding {
     private void append(
             KafkaProducer<byte[], byte[]> producer, TopicPartition partition, long from, long to)
             throws InterruptedException {
+        // With timestamp 0, the next record rolls the segment, and RecordCursor recognizes these.
         ProducerRecord<byte[], byte[]> record = LogWriter.padding(partition, 0);
         for (long at = from; at < to; ) {
             long count = Math.min(to - at, ROUND_OFFSETS / 20);

@@ -12,6 +12,7 @@ import io.cyxcloud.events.state.BucketState;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.api.Metadata;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -58,7 +59,7 @@ class AuditPagingTest {
                                 .all()
                                 .complete())
                 .isTrue();
-        assertThat(listed.size()).isEqualTo(BUCKET_COUNT);
+        assertThat(listed).hasSize(BUCKET_COUNT + 1).contains(SystemBucket.ID);
     }
 
     private Object invokeMetadata(Object proxy, Method method, Object[] arguments)

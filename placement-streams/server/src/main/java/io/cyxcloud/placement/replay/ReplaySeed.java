@@ -43,7 +43,7 @@ record ReplaySeed(StandaloneRocksStore store, Map<TopicPartition, Long> offsets)
         Path path = directory.resolve(kind.store() + "-" + partition);
         List<TopicPartition> inputs =
                 kind.inputs().stream().map(topic -> new TopicPartition(topic, partition)).toList();
-        boolean truncated = inputs.stream().anyMatch(input -> beginning(log, input) > 0);
+        boolean truncated = !log.areComplete(inputs);
         List<String> rejected = new ArrayList<>();
         if (truncated || start.preferCheckpoint()) {
             for (var image : start.checkpoints().images(kind.store(), partition)) {
