@@ -100,7 +100,7 @@ public final class BrokerOptions {
     }
 
     private ConfigLoader loader(String command, TlsFiles certificate) {
-        return loader(certificate).set("kafka.waitMax", "5s", command);
+        return loader(certificate).set("kafka.waitMax", "15s", command);
     }
 
     private ConfigLoader loader(TlsFiles certificate) {
