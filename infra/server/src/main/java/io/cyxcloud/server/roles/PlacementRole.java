@@ -30,6 +30,7 @@ import io.cyxcloud.server.quarantine.QuarantineScanner;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Optional;
 
 /** Starts a metadata (placement) instance. */
 final class PlacementRole {
@@ -172,6 +173,8 @@ final class PlacementRole {
                 parts.add(
                         new EmptyLogGuard(context.kafka(), files.nodeFiles(), context::roleFailed));
                 startCheckpoints(config, context, service, files, parts);
+            } else {
+                CheckpointMeters.watch(parts.add(context.meters()), Optional::empty);
             }
         } catch (IOException | InterruptedException | RuntimeException e) {
             parts.close();
