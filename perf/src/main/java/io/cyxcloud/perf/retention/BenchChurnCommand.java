@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -35,6 +36,9 @@ public final class BenchChurnCommand implements Callable<Integer> {
     private static final int RENAMED_EVERY = 4;
 
     private static final int SAMPLES_PER_WINDOW = 10;
+
+    /** After a stall, the requests that are due must queue here, or the gateway rejects them. */
+    private static final int IN_FLIGHT_MAX = 32;
 
     @Spec CommandSpec spec;
 
@@ -68,6 +72,8 @@ public final class BenchChurnCommand implements Callable<Integer> {
             description = "Objects replaced per second. Default: ${DEFAULT-VALUE}.")
     int rate;
 
+    private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX, true);
+    private volatile String lastFailure = "";
     private long replaced;
 
     @Override
@@ -136,7 +142,7 @@ public final class BenchChurnCommand implements Callable<Integer> {
             OpenLoopLoad load = new OpenLoopLoad(number -> replace(objects, first + number));
             long failed = load.run(rate, sampleSeconds).failed();
             if (failed > 0) {
-                throw new OperatorException(failed + " requests failed; try a lower --rate");
+                throw new OperatorException(failed + " requests failed: " + lastFailure);
             }
             replaced += Math.round(rate * sampleSeconds);
             samples.add(DiskUse.measure(directory));
@@ -147,9 +153,17 @@ public final class BenchChurnCommand implements Callable<Integer> {
     private void replace(StoredObjects objects, long operation) {
         long before = nameBefore(operation);
         long after = nameBefore(operation + keys);
-        objects.put(after);
-        if (after != before) {
-            objects.delete(before);
+        inFlight.acquireUninterruptibly();
+        try {
+            objects.put(after);
+            if (after != before) {
+                objects.delete(before);
+            }
+        } catch (RuntimeException e) {
+            lastFailure = String.valueOf(e.getMessage());
+            throw e;
+        } finally {
+            inFlight.release();
         }
     }
 
