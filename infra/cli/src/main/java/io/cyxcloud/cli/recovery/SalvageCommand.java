@@ -120,6 +120,10 @@ public final class SalvageCommand implements Callable<Integer> {
 
     private SalvageReport run(Salvage salvage) throws IOException {
         if (!to.equals(TransferLocation.S3_SCHEME)) {
+            if (versions) {
+                throw new OperatorException(
+                        "--versions needs --to s3://, because a directory holds one file per key");
+            }
             return salvage.run(new Selection(buckets, false), new DirectoryTarget(Path.of(to)));
         }
         try (EndpointTarget target = new EndpointTarget(endpoint.open(), versions)) {

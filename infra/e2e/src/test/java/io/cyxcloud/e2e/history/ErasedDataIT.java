@@ -201,7 +201,6 @@ class ErasedDataIT {
         cyxcloud(
                 "salvage",
                 nodes.toString(),
-                "--versions",
                 "--to",
                 recovered.resolve("salvage").toString(),
                 "--key-file",

@@ -211,7 +211,7 @@ public record CyxConfig(
                     @Default("7001")
                     @Range(min = 0, max = 65_535)
                     int port,
-            @Doc("directory of the state stores, which can be rebuilt from the log")
+            @Doc("directory of the state stores, which can be rebuilt from the log and the nodes")
                     @Default("data/placement")
                     Path dataDir,
             @Doc("standby replicas per partition, which take over on failure; 0 to 2")
