@@ -58,7 +58,7 @@ public final class BenchChurnCommand implements Callable<Integer> {
 
     @Option(
             names = "--seconds",
-            defaultValue = "20",
+            defaultValue = "40",
             paramLabel = "N",
             description =
                     "Length of the history window and of the log's and the archive's retention, at"
@@ -67,7 +67,7 @@ public final class BenchChurnCommand implements Callable<Integer> {
 
     @Option(
             names = "--rate",
-            defaultValue = "250",
+            defaultValue = "100",
             paramLabel = "N",
             description = "Objects replaced per second. Default: ${DEFAULT-VALUE}.")
     int rate;
