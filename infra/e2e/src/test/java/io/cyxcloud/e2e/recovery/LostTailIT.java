@@ -237,14 +237,31 @@ class LostTailIT {
         assertThat(reconcile()).contains("continuing from checkpoints/");
         assertAllHave(OTHER_BYTES);
         run(0, "log", "checkpoint");
-        Path digests = report.resolveSibling("digests.json");
-        Files.writeString(digests, run(0, "state", "digest", "--json"));
-        String into = report.resolveSibling("replayed").toString();
-        assertThat(run(0, "replay", "--to", digests.toString(), "--into", into)).contains("equal");
+        // A replay completes all garbage collection that is due, which the cluster does in steps.
+        await("the state to equal a replay").untilAsserted(this::assertStateEqualsReplay);
         assertThat(status()).doesNotContain("cyxcloud log reconcile");
         String export = data.resolve("export").toString();
         assertThat(run(0, "log", "export", "--to", export)).contains("copying checkpoint");
         assertThat(Commands.output("log", "verify", "--from", export)).contains("a checkpoint");
+    }
+
+    private void assertStateEqualsReplay() throws Exception {
+        Path attempt = Files.createTempDirectory(report.getParent(), "replay");
+        Path digests = attempt.resolve("digests.json");
+        Files.writeString(digests, run(0, "state", "digest", "--json"));
+        String output =
+                run(
+                        0,
+                        "replay",
+                        "--to",
+                        digests.toString(),
+                        "--into",
+                        attempt.resolve("stores").toString(),
+                        "--set",
+                        "placement.horizon=" + HORIZON.toSeconds() + "s",
+                        "--set",
+                        "placement.unplacedRetention=40s");
+        assertThat(output).contains("equal");
     }
 
     private void startCluster() throws Exception {
