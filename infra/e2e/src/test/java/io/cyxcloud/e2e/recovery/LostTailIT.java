@@ -260,6 +260,8 @@ class LostTailIT {
                         "--set",
                         "placement.horizon=" + HORIZON.toSeconds() + "s",
                         "--set",
+                        "ingest.lease=30s",
+                        "--set",
                         "placement.unplacedRetention=40s");
         assertThat(output).contains("equal");
     }
