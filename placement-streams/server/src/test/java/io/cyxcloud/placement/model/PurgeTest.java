@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.object.ObjectBody.Packed;
