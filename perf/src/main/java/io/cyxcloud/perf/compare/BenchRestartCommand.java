@@ -19,8 +19,8 @@ import picocli.CommandLine.Spec;
         description =
                 "Measure the time from kill -9 to the first GET, with and without local state.",
         footer = {
-            "Starts a development cluster in a temporary directory and fills it through S3. The"
-                    + " default run takes up to an hour per checkout, and 20 GB of disk space.",
+            "Starts a development cluster in a temporary directory and appends commits to its log."
+                    + " The default run takes about 20 minutes per checkout, and 20 GB of disk space.",
             "Exit code: 0 on success, even if a target is missed; 1 if a server failed; 2 for"
                     + " invalid options."
         })
@@ -45,15 +45,9 @@ public final class BenchRestartCommand implements Callable<Integer> {
     @Option(
             names = "--baseline",
             paramLabel = "DIR",
-            description = "Also measure this CyxCloud checkout, and compare recovery with it.")
+            description =
+                    "Compare recovery with the time that this checkout takes to restore its metadata.")
     @Nullable Path baseline;
-
-    @Option(
-            names = "--checkout",
-            defaultValue = "${sys:cyxcloud.home:-.}",
-            paramLabel = "DIR",
-            description = "CyxCloud checkout to measure. Default: this one.")
-    Path checkout;
 
     @Option(
             names = "--directory",
@@ -65,10 +59,13 @@ public final class BenchRestartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        require(objectCount >= 1, "--objects " + objectCount + ": expected 1 or more");
+        require(objectCount >= 10_000, "--objects " + objectCount + ": expected 10000 or more");
         require(rounds >= 1 && rounds <= 100, "--rounds " + rounds + ": expected 1 to 100");
         require(Files.isDirectory(directory), "--directory: " + directory + " is not a directory");
-        Checkout subject = Checkout.ofOption(spec, "CyxCloud", "--checkout", checkout);
+        Checkout subject =
+                new Checkout(
+                        "CyxCloud",
+                        Path.of(System.getProperty("cyxcloud.home", ".")).toAbsolutePath());
         Checkout peer =
                 baseline == null
                         ? null
@@ -76,7 +73,11 @@ public final class BenchRestartCommand implements Callable<Integer> {
         try (var _ = new StopSignal()) {
             RestartTimes times = measure(subject);
             PrintWriter out = spec.commandLine().getOut();
-            out.print(times.report(objectCount, peer == null ? null : measure(peer)));
+            Double restore =
+                    peer == null
+                            ? null
+                            : peer.restoreSeconds(objectCount, directory, this::progress);
+            out.print(times.report(objectCount, restore));
             out.flush();
             return 0;
         } catch (IOException e) {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,6 +28,7 @@ record Checkout(String name, Path home) implements Product {
     private static final String JAVA_OPTIONS = "CYXCLOUD_JAVA_OPTS";
 
     private static final Pattern ENDPOINT = Pattern.compile("endpoint +(http://\\S+)");
+    private static final Pattern RESTORED = Pattern.compile("restore +\\d+ +rows, ([\\d.,]+) s");
     private static final List<String> PORTS =
             List.of(
                     "gateway.port",
@@ -96,6 +98,30 @@ record Checkout(String name, Path home) implements Product {
         }
     }
 
+    /**
+     * Runs this checkout's metadata benchmark, which writes its own log format, and returns the
+     * seconds that a metadata instance without local state takes to answer a query.
+     */
+    double restoreSeconds(long objectCount, Path parent, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        List<String> command =
+                new ArrayList<>(List.of(home.resolve(LAUNCHER).toString(), "bench", "metadata"));
+        command.addAll(List.of("--restore", "--keys=" + objectCount, "--loads=LOOK_UPS"));
+        command.addAll(List.of("--lookups=1", "--rounds=1", "--seconds=1", "--warmup-seconds=1"));
+        Path output = Files.createTempFile(parent, "cyxcloud-restore", ".log");
+        progress.accept(name + ": writing and restoring the keys; its output is in " + output);
+        try (ServerProcess process = new ServerProcess(name, new ProcessBuilder(command), output)) {
+            process.awaitExit();
+            Matcher restored = RESTORED.matcher(process.output());
+            if (!restored.find()) {
+                throw process.failure("did not report a restore");
+            }
+            return Double.parseDouble(restored.group(1).replace(',', '.'));
+        } finally {
+            Files.delete(output);
+        }
+    }
+
     /** Deletes the state stores of a stopped server. */
     void deleteState(Path directory) throws IOException {
         Path state = data(directory).resolve("state");
@@ -115,7 +141,7 @@ record Checkout(String name, Path home) implements Product {
         return command;
     }
 
-    private static Path data(Path directory) {
+    static Path data(Path directory) {
         return directory.resolve("data");
     }
 }

@@ -1,6 +1,7 @@
 package io.cyxcloud.perf.compare;
 
 import io.cyxcloud.perf.measure.Median;
+import io.cyxcloud.perf.metadata.BulkLoad;
 import io.cyxcloud.perf.s3.Payload;
 import io.cyxcloud.perf.s3.S3Load;
 import io.cyxcloud.server.process.DirectoryTree;
@@ -16,11 +17,8 @@ import java.util.function.Consumer;
  * its processes, including the broker. Not thread-safe.
  */
 final class RestartRun implements AutoCloseable {
-    /** Small objects load fastest. Restart time depends on the number of rows. */
     private static final Payload PAYLOAD = new Payload(64, 1);
 
-    private static final int PUTS_IN_FLIGHT = 64;
-    private static final Duration REPORT_EVERY = Duration.ofSeconds(30);
     private static final Duration GET_TIMEOUT = Duration.ofMinutes(30);
     private static final Duration GET_BACKOFF = Duration.ofMillis(20);
 
@@ -55,22 +53,18 @@ final class RestartRun implements AutoCloseable {
             run.fill(objectCount);
             double loaded = run.median("loaded", rounds, false);
             double withoutState = run.median("without local state", rounds, true);
-            return new RestartTimes(checkout.name(), empty, loaded, withoutState);
+            return new RestartTimes(empty, loaded, withoutState);
         } finally {
             DirectoryTree.delete(directory);
         }
     }
 
-    private void fill(long objectCount) throws IOException, InterruptedException {
-        for (long stored = 1; stored < objectCount; ) {
-            S3Load.Burst burst =
-                    load.put(PAYLOAD, PUTS_IN_FLIGHT, REPORT_EVERY, objectCount - stored);
-            if (burst.count() == 0) {
-                throw server.process().failure("accepts no objects: " + burst.errors());
-            }
-            stored += burst.count();
-            progress.accept(String.format(Locale.ROOT, "%,d objects stored", stored));
-        }
+    private void fill(long objectCount) throws InterruptedException {
+        BulkLoad.run(
+                Checkout.data(directory),
+                S3Load.BUCKET,
+                objectCount,
+                done -> progress.accept(String.format(Locale.ROOT, "%,d objects stored", done)));
     }
 
     private double median(String label, int rounds, boolean deletesState)

@@ -1,6 +1,5 @@
 package io.cyxcloud.perf.compare;
 
-import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -11,28 +10,31 @@ import org.jspecify.annotations.Nullable;
  * @param loaded with all objects
  * @param withoutState with all objects, after the state stores were deleted
  */
-record RestartTimes(String name, double empty, double loaded, double withoutState) {
+record RestartTimes(double empty, double loaded, double withoutState) {
     private static final double RESTART_RATIO_MAX = 1.5;
     private static final double RECOVERY_SPEEDUP_MIN = 3;
 
-    /** Returns a Markdown table of these times and the baseline's, followed by the targets. */
-    String report(long objectCount, @Nullable RestartTimes baseline) {
+    /**
+     * Returns a Markdown table of these times, followed by the targets.
+     *
+     * @param baseline the seconds that the baseline's metadata instance takes to restore
+     */
+    String report(long objectCount, @Nullable Double baseline) {
         StringBuilder text =
                 new StringBuilder(
                         String.format(
                                 Locale.ROOT,
                                 "| first GET after kill -9 | empty | %,d objects | without local"
-                                        + " state |\n| --- | --- | --- | --- |\n",
-                                objectCount));
-        for (RestartTimes row : baseline == null ? List.of(this) : List.of(this, baseline)) {
+                                        + " state |\n| --- | --- | --- | --- |\n"
+                                        + "| CyxCloud | %.1f s | %.1f s | %.1f s |\n",
+                                objectCount,
+                                empty,
+                                loaded,
+                                withoutState));
+        if (baseline != null) {
             text.append(
                     String.format(
-                            Locale.ROOT,
-                            "| %s | %.1f s | %.1f s | %.1f s |\n",
-                            row.name,
-                            row.empty,
-                            row.loaded,
-                            row.withoutState));
+                            Locale.ROOT, "| baseline, metadata only | | | %.1f s |\n", baseline));
         }
         double ratio = loaded / empty;
         text.append(
@@ -44,7 +46,7 @@ record RestartTimes(String name, double empty, double loaded, double withoutStat
                         RESTART_RATIO_MAX,
                         verdict(ratio <= RESTART_RATIO_MAX)));
         if (baseline != null) {
-            double speedup = baseline.withoutState / withoutState;
+            double speedup = baseline / withoutState;
             text.append(
                     String.format(
                             Locale.ROOT,

@@ -71,6 +71,11 @@ final class ServerProcess implements AutoCloseable {
         process.descendants().forEach(descendants::add);
     }
 
+    /** Waits for a command that ends by itself. */
+    void awaitExit() throws InterruptedException {
+        var _ = process.waitFor();
+    }
+
     String output() throws IOException {
         return new String(Files.readAllBytes(output), UTF_8);
     }

@@ -19,7 +19,9 @@ import software.amazon.awssdk.auth.credentials.AwsCredentials;
  * to exactly those requests. Every byte read is verified. Not thread-safe.
  */
 public final class S3Load {
-    private static final String BUCKET = "bench";
+    /** The bucket that holds the objects. */
+    public static final String BUCKET = "bench";
+
     private static final int STORE_CONCURRENCY = 8;
 
     /** A server that has just started may reject requests or time out under more. */

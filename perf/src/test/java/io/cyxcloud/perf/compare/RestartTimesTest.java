@@ -7,13 +7,13 @@ import org.junit.jupiter.api.Test;
 class RestartTimesTest {
     @Test
     void reportsEachTargetThatItCanJudge() {
-        RestartTimes times = new RestartTimes("CyxCloud", 10, 16, 50);
+        RestartTimes times = new RestartTimes(10, 16, 50);
 
         assertThat(times.report(5_000_000, null))
                 .contains("| 5,000,000 objects |", "| CyxCloud | 10.0 s | 16.0 s | 50.0 s |")
                 .contains("1.60 times as long as when empty (target: at most 1.5, missed)")
                 .doesNotContain("baseline");
-        assertThat(times.report(1, new RestartTimes("baseline", 20, 200, 200)))
+        assertThat(times.report(1, 200.0))
                 .contains("4.00 times as fast as the baseline (target: at least 3, met)");
     }
 }
