@@ -9,6 +9,7 @@ import io.cyxcloud.s3.auth.core.AccessKeyLimiter;
 import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
+import io.cyxcloud.s3.http.Probes;
 import io.cyxcloud.s3.http.S3Server;
 import io.cyxcloud.s3.http.ServerLimits;
 import io.cyxcloud.s3.iam.IamApi;
@@ -67,11 +68,21 @@ public final class S3Gateway implements AutoCloseable {
             StreamReader reader,
             InlineBodies inline,
             RequestListener listener) {
-        return start(config, credentials, metadata, writer, reader, inline, null, listener, null);
+        return start(
+                config,
+                credentials,
+                metadata,
+                writer,
+                reader,
+                inline,
+                null,
+                listener,
+                null,
+                Probes.NONE);
     }
 
     /**
-     * Starts a gateway that also packs small bodies and serves the IAM API.
+     * Starts a gateway that also packs small bodies, and serves the IAM API and health checks.
      *
      * @param packs null to store small bodies as streams
      * @param directory null to disable the IAM API
@@ -85,7 +96,8 @@ public final class S3Gateway implements AutoCloseable {
             InlineBodies inline,
             @Nullable PackedBodies packs,
             RequestListener listener,
-            @Nullable IamDirectory directory) {
+            @Nullable IamDirectory directory,
+            Probes probes) {
         Backend backend =
                 new Backend(
                         metadata,
@@ -127,10 +139,7 @@ public final class S3Gateway implements AutoCloseable {
                         config.bodyTimeoutMs(),
                         GatewayConfig.BODY_PROGRESS_BYTES_MIN,
                         config.shutdownTimeoutMs());
-        return new S3Gateway(
-                S3Server.start(
-                        config.host(), config.port(), config.tls(), limits, dispatcher, listener),
-                backend);
+        return new S3Gateway(S3Server.start(config, limits, dispatcher, probes, listener), backend);
     }
 
     /** Returns the bound port. */

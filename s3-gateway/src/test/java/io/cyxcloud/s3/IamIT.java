@@ -9,6 +9,7 @@ import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.s3.auth.core.AccessKeys;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.http.Probes;
 import io.cyxcloud.s3.iam.IamDirectory;
 import io.cyxcloud.s3.iam.WebIdentities;
 import io.cyxcloud.s3.identity.UserCredentials;
@@ -102,7 +103,8 @@ class IamIT {
                         new InlineBodies(master),
                         null,
                         RequestListener.none(),
-                        new IamDirectory(placement.identities(), secrets, identities));
+                        new IamDirectory(placement.identities(), secrets, identities),
+                        Probes.NONE);
         root = iam(ROOT.accessKey(), ROOT.secretKey());
     }
 

@@ -7,7 +7,9 @@ import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.http.Probes;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
+import io.cyxcloud.s3.request.RequestListener;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.io.IOException;
 import java.net.URI;
@@ -46,6 +48,10 @@ final class LoopbackGateway implements AutoCloseable {
     private final S3Client s3;
 
     LoopbackGateway(Path directory) throws IOException {
+        this(directory, Probes.NONE);
+    }
+
+    LoopbackGateway(Path directory, Probes probes) throws IOException {
         MemoryStreams streams = new MemoryStreams();
         InlineBodies inline = new InlineBodies(FileKeyProvider.open(directory.resolve("kek")));
         gateway =
@@ -55,7 +61,11 @@ final class LoopbackGateway implements AutoCloseable {
                         placement.metadata(),
                         streams,
                         streams,
-                        inline);
+                        inline,
+                        null,
+                        RequestListener.none(),
+                        null,
+                        probes);
         endpoint = URI.create("http://127.0.0.1:" + gateway.port());
         s3 = client(ROOT);
     }

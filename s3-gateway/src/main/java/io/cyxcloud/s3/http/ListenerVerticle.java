@@ -30,6 +30,7 @@ final class ListenerVerticle extends VerticleBase {
     /** The state that all event loops share. */
     record Shared(
             S3Dispatcher dispatcher,
+            ProbeHandler probes,
             ServerLimits limits,
             ResponseIds ids,
             AdmissionControl admission,
@@ -125,6 +126,15 @@ final class ListenerVerticle extends VerticleBase {
     }
 
     private void onRequest(HttpServerRequest request) {
+        if (shared.probes().takes(request)) {
+            HttpConnection connection = request.connection();
+            onStarted(connection);
+            var _ =
+                    shared.probes()
+                            .respond(request, context)
+                            .onComplete(_ -> onHandled(connection));
+            return;
+        }
         AdmissionControl.Permit permit = shared.admission().tryAcquire();
         if (permit == null) {
             reject(request, S3Error.SLOW_DOWN.failure());
@@ -158,10 +168,7 @@ final class ListenerVerticle extends VerticleBase {
             AdmissionControl.Permit permit,
             Consumer<HttpExchange> handler) {
         HttpConnection connection = request.connection();
-        ConnectionGuard guard = guards.get(connection);
-        if (guard != null) {
-            guard.begin();
-        }
+        onStarted(connection);
         VertxRequestBody body = new VertxRequestBody(request, context, shared.limits(), permit);
         HttpExchange exchange =
                 new HttpExchange(
@@ -176,6 +183,13 @@ final class ListenerVerticle extends VerticleBase {
                         LOG.debug("the gateway stopped during a request", e);
                     }
                 });
+    }
+
+    private void onStarted(HttpConnection connection) {
+        ConnectionGuard guard = guards.get(connection);
+        if (guard != null) {
+            guard.begin();
+        }
     }
 
     private void onHandled(HttpConnection connection) {

@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,16 +48,17 @@ public final class S3Server implements AutoCloseable {
     /**
      * Starts the server and returns once the port is bound.
      *
-     * @param tls null for plain HTTP
      * @throws UncheckedIOException if the port cannot be bound or the TLS files are unusable
      */
     public static S3Server start(
-            String host,
-            int port,
-            GatewayConfig.@Nullable Tls tls,
+            GatewayConfig config,
             ServerLimits limits,
             S3Dispatcher dispatcher,
+            Probes probes,
             RequestListener listener) {
+        String host = config.host();
+        int port = config.port();
+        GatewayConfig.Tls tls = config.tls();
         int eventLoops = Math.min(EVENT_LOOPS_MAX, Runtime.getRuntime().availableProcessors());
         Vertx vertx =
                 Vertx.vertx(
@@ -69,7 +69,13 @@ public final class S3Server implements AutoCloseable {
         AtomicInteger connections = new AtomicInteger();
         ListenerVerticle.Shared shared =
                 new ListenerVerticle.Shared(
-                        dispatcher, limits, new ResponseIds(), admission, connections, listener);
+                        dispatcher,
+                        new ProbeHandler(probes, config.addressing()),
+                        limits,
+                        new ResponseIds(),
+                        admission,
+                        connections,
+                        listener);
         List<ListenerVerticle> listeners = new CopyOnWriteArrayList<>();
         SocketAddress address =
                 port == 0

@@ -125,6 +125,9 @@ final class DevPlan {
             ConfigLoader config =
                     base.copy()
                             .set("gateway.port", String.valueOf(ports.gateways().get(i)), ORIGIN);
+            if (shared().dev().console()) {
+                config.setIfAbsent("gateway.console", String.valueOf(ports.console()));
+            }
             gateways.add(
                     new RoleSpec(
                             name,

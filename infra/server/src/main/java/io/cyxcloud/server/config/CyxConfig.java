@@ -372,6 +372,10 @@ public record CyxConfig(
                                     + " URL=audiences; separate audiences with spaces")
                     @Default("")
                     Map<String, String> tokenIssuers,
+            @Doc(
+                            "where a browser that opens the endpoint's root is redirected: a URL, or a port on the same host; empty: nowhere, except that server and dev use their console")
+                    @Default("")
+                    String console,
             @Doc("file with the root access key and secret, mode 600") @Default("data/credentials")
                     Path credentials) {}
 

@@ -62,6 +62,18 @@ public final class HealthChecks {
         failure = reason;
     }
 
+    /** Returns whether the process can continue without a restart. */
+    public boolean isAlive() {
+        return failure == null;
+    }
+
+    /** Returns whether a role has started and is ready. Blocks for up to two seconds. */
+    public boolean isReady(String role) {
+        Check check = checks.get(role);
+        return check != null
+                && awaitResult(check.run(), System.nanoTime() + CHECK_TIMEOUT.toNanos()).isEmpty();
+    }
+
     /** Returns why the process needs a restart, if it does. */
     Optional<String> failure() {
         return Optional.ofNullable(failure);

@@ -16,6 +16,7 @@ import io.cyxcloud.s3.S3Gateway;
 import io.cyxcloud.s3.acl.core.Ownership;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.http.Probes;
 import io.cyxcloud.s3.iam.IamDirectory;
 import io.cyxcloud.s3.iam.WebIdentities;
 import io.cyxcloud.s3.identity.IdentityFollower;
@@ -39,6 +40,7 @@ import io.cyxcloud.server.context.NetSection;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.metrics.GatewayMeters;
+import io.cyxcloud.server.metrics.HealthChecks;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.process.LogSetup;
 import io.cyxcloud.server.process.StartupWatch;
@@ -180,10 +182,22 @@ final class GatewayRole {
                                 path.packedBodies(),
                                 listener,
                                 new IamDirectory(
-                                        identities, secrets, webIdentities(config.gateway()))));
+                                        identities, secrets, webIdentities(config.gateway())),
+                                probes(config, context.healthChecks())));
         GatewayMeters.watch(parts.add(context.meters()), listening);
         GatewayMeters.watch(parts.add(context.meters()), path);
         return new Listening(listening, path);
+    }
+
+    private static Probes probes(CyxConfig config, HealthChecks health) {
+        try {
+            return new Probes(
+                    health::isAlive,
+                    () -> health.isReady(RoleKind.GATEWAY.command()),
+                    config.gateway().console());
+        } catch (IllegalArgumentException e) {
+            throw new OperatorException("gateway.console: " + e.getMessage(), e);
+        }
     }
 
     /** Adds the request id to the MDC of the request's thread when logs are JSON. */
