@@ -35,6 +35,7 @@ public record CyxConfig(
         @Doc("metrics and health endpoints (plain HTTP) of every process except the broker")
                 Metrics metrics,
         @Doc("OpenTelemetry request tracing") Traces traces,
+        @Doc("machine that `cyxcloud server` runs") ServerConfig server,
         @Doc("development cluster that `cyxcloud dev` runs") Dev dev) {
     /** Kafka clients use this process's certificate, unless a security protocol is configured. */
     public CyxConfig {

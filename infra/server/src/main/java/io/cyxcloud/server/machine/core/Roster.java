@@ -1,0 +1,128 @@
+package io.cyxcloud.server.machine.core;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * The machines of a cluster. It is kept outside the log, because a machine needs it to find the
+ * log. Copies converge through {@link #merge}.
+ *
+ * @param logCreated whether the log's first replicas have been formatted; never reset, so that a
+ *     machine which has lost its replicas does not start an empty log
+ * @param machines ordered by number, including the removed ones
+ */
+public record Roster(UUID cluster, boolean logCreated, List<MachineEntry> machines) {
+    /** The end of every stable host name. */
+    public static final String DOMAIN = ".cyxcloud.internal";
+
+    private static final int SHORT_ID_LENGTH = 8;
+
+    public Roster {
+        requireNonNull(cluster, "cluster");
+        machines = machines.stream().sorted(Comparator.comparingInt(MachineEntry::number)).toList();
+        if (machines.stream().map(MachineEntry::number).distinct().count() < machines.size()) {
+            throw new IllegalArgumentException("a machine number is listed twice");
+        }
+    }
+
+    /** Returns the roster of a new cluster. */
+    public static Roster of(UUID cluster, MachineEntry first) {
+        return new Roster(cluster, false, List.of(first));
+    }
+
+    /** Returns the first eight hexadecimal digits of the cluster id. */
+    public String shortId() {
+        return cluster.toString().substring(0, SHORT_ID_LENGTH);
+    }
+
+    /** Returns the cluster id in Kafka's form of 22 characters. */
+    public String kafkaClusterId() {
+        ByteBuffer bytes =
+                ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(cluster.getMostSignificantBits())
+                        .putLong(cluster.getLeastSignificantBits());
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
+    }
+
+    /** Returns a machine's stable host name, as in {@code m1.1f0c9a2e.cyxcloud.internal}. */
+    public String host(int machine) {
+        return "m" + machine + "." + shortId() + DOMAIN;
+    }
+
+    /** Returns the machine with a stable host name, even if it is removed. */
+    public Optional<MachineEntry> machineOfHost(String host) {
+        return machines.stream()
+                .filter(machine -> host(machine.number()).equalsIgnoreCase(host))
+                .findFirst();
+    }
+
+    public Optional<MachineEntry> machine(int number) {
+        return machines.stream().filter(machine -> machine.number() == number).findFirst();
+    }
+
+    public Optional<MachineEntry> machine(UUID id) {
+        return machines.stream().filter(machine -> machine.id().equals(id)).findFirst();
+    }
+
+    /** Returns the machines that are not removed. */
+    public List<MachineEntry> members() {
+        return machines.stream()
+                .filter(machine -> machine.state() != MachineState.REMOVED)
+                .toList();
+    }
+
+    /** Returns {@code host:port} of each member's metadata instance. */
+    public List<String> queryEndpoints() {
+        return members().stream()
+                .map(machine -> host(machine.number()) + ":" + machine.ports().metadata())
+                .toList();
+    }
+
+    /** Adds a machine, or replaces the one with its number. */
+    public Roster withMachine(MachineEntry machine) {
+        return new Roster(
+                cluster,
+                logCreated,
+                Stream.concat(
+                                machines.stream().filter(one -> one.number() != machine.number()),
+                                Stream.of(machine))
+                        .toList());
+    }
+
+    /** Changes a machine, if there is one with this number. */
+    public Roster withMachine(int number, UnaryOperator<MachineEntry> change) {
+        return machine(number).map(change).map(this::withMachine).orElse(this);
+    }
+
+    public Roster withLogCreated() {
+        return new Roster(cluster, true, machines);
+    }
+
+    /**
+     * Combines two copies. The result does not depend on their order.
+     *
+     * @throws IllegalArgumentException if they belong to different clusters, or give one number to
+     *     different machines
+     */
+    public Roster merge(Roster other) {
+        if (!cluster.equals(other.cluster)) {
+            throw new IllegalArgumentException(
+                    "expected the roster of cluster %s, not of %s"
+                            .formatted(cluster, other.cluster));
+        }
+        Map<Integer, MachineEntry> all = new TreeMap<>();
+        Stream.concat(machines.stream(), other.machines.stream())
+                .forEach(machine -> all.merge(machine.number(), machine, MachineEntry::merge));
+        return new Roster(cluster, logCreated || other.logCreated, List.copyOf(all.values()));
+    }
+}

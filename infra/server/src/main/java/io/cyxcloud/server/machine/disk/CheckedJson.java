@@ -1,0 +1,48 @@
+package io.cyxcloud.server.machine.disk;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cyxcloud.events.json.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.zip.CRC32C;
+
+/** JSON objects with a {@code crc32c} field that covers the compact form of the other fields. */
+final class CheckedJson {
+    private static final String CHECKSUM = "crc32c";
+    private static final int SIZE_BYTES_MAX = 4 << 20;
+
+    private CheckedJson() {}
+
+    static String encode(Object value) {
+        ObjectNode fields = Json.MAPPER.valueToTree(value);
+        return fields.put(CHECKSUM, checksum(fields)).toPrettyString() + "\n";
+    }
+
+    /** Throws {@link IOException} if the text is malformed or damaged. */
+    static <T> T decode(String text, Class<T> type) throws IOException {
+        if (!(Json.MAPPER.readTree(text) instanceof ObjectNode fields)) {
+            throw new IOException("expected a JSON object");
+        }
+        JsonNode stored = fields.remove(CHECKSUM);
+        if (stored == null || stored.asLong() != checksum(fields)) {
+            throw new IOException("its checksum does not match");
+        }
+        return Json.MAPPER.treeToValue(fields, type);
+    }
+
+    static <T> T read(Path file, Class<T> type) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return decode(new String(in.readNBytes(SIZE_BYTES_MAX), StandardCharsets.UTF_8), type);
+        }
+    }
+
+    private static long checksum(ObjectNode fields) {
+        CRC32C crc = new CRC32C();
+        crc.update(fields.toString().getBytes(StandardCharsets.UTF_8));
+        return crc.getValue();
+    }
+}

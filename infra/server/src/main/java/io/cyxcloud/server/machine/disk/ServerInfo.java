@@ -1,0 +1,51 @@
+package io.cyxcloud.server.machine.disk;
+
+import io.cyxcloud.server.machine.core.MachineIdentity;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Describes a running server to the commands on its machine.
+ *
+ * @param startedAtMs the process's start time, which distinguishes it from a later one with the
+ *     same pid; 0 if unknown
+ * @param localAddress the IP address at which this machine reaches the server
+ * @param endpoint the S3 endpoint's URL
+ * @param directories the absolute paths of its disks
+ */
+public record ServerInfo(
+        MachineIdentity machine,
+        long pid,
+        long startedAtMs,
+        String localAddress,
+        String endpoint,
+        List<String> directories) {
+    /** Start times derive from the boot time, which moves when the clock is adjusted. */
+    private static final long START_TOLERANCE_MS = 60_000;
+
+    public ServerInfo {
+        directories = List.copyOf(directories);
+    }
+
+    /** Describes this process. */
+    public static ServerInfo ofThisProcess(
+            MachineIdentity machine,
+            String localAddress,
+            String endpoint,
+            List<String> directories) {
+        ProcessHandle self = ProcessHandle.current();
+        return new ServerInfo(
+                machine, self.pid(), startedAtMs(self), localAddress, endpoint, directories);
+    }
+
+    /** Returns whether the process still exists. */
+    public boolean runs() {
+        return ProcessHandle.of(pid)
+                .filter(found -> Math.abs(startedAtMs(found) - startedAtMs) < START_TOLERANCE_MS)
+                .isPresent();
+    }
+
+    private static long startedAtMs(ProcessHandle process) {
+        return process.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
+    }
+}

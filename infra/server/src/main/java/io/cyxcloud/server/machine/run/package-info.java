@@ -1,0 +1,5 @@
+/** Runs many roles in one process, for {@code server} and {@code dev}. */
+@NullMarked
+package io.cyxcloud.server.machine.run;
+
+import org.jspecify.annotations.NullMarked;
