@@ -53,6 +53,8 @@ import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.ClientSSLOptions;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -67,6 +69,7 @@ import org.slf4j.LoggerFactory;
 final class InstanceClient implements AutoCloseable {
     private static final int CONNECTIONS_PER_INSTANCE = 2;
     private static final int QUERIES_WAITING_MAX = 4_096;
+    private static final String STABLE_DOMAIN = ".cyxcloud.internal";
     private static final int CONNECT_MS = 2_000;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(InstanceClient.class);
@@ -168,13 +171,12 @@ final class InstanceClient implements AutoCloseable {
     }
 
     private MultiplexedQueryStream stream(QueryEndpoint to) {
-        RequestOptions options = request(to, QueryProtocol.STREAM_PATH);
         return new MultiplexedQueryStream(
                 vertx.getOrCreateContext(),
                 new MultiplexedQueryStream.Link() {
                     @Override
                     public Future<HttpClientRequest> open() {
-                        return client.request(options);
+                        return client.request(request(to, QueryProtocol.STREAM_PATH));
                     }
 
                     @Override
@@ -193,10 +195,24 @@ final class InstanceClient implements AutoCloseable {
     private static RequestOptions request(QueryEndpoint to, String path) {
         return new RequestOptions()
                 .setMethod(HttpMethod.POST)
-                .setHost(to.host())
+                .setHost(addressOf(to.host()))
                 .setPort(to.port())
                 .setURI(path)
                 .putHeader("content-type", QueryProtocol.CONTENT_TYPE);
+    }
+
+    /**
+     * Resolves a machine's stable name, which only the JDK's resolver knows. It does so without DNS
+     * and for every request, because Vert.x keeps an address for as long as requests use it.
+     */
+    private static String addressOf(String host) {
+        try {
+            return host.endsWith(STABLE_DOMAIN)
+                    ? InetAddress.getByName(host).getHostAddress()
+                    : host;
+        } catch (UnknownHostException e) {
+            return host; // the request fails like one to any unknown host
+        }
     }
 
     private CompletableFuture<MetadataResponse> sendAsOwnRequest(
