@@ -5,12 +5,16 @@ import java.nio.file.Path;
 import java.util.UUID;
 
 /**
- * A formatted disk at its current path.
+ * A formatted disk at its current path. The roles' directories include the disk's name, so that a
+ * role which is still stopping cannot write into those of a replacement at the same path.
  *
  * @param root absolute
  */
 public record Disk(Path root, DiskLabel label) {
     static final String SHARED = "cluster";
+    static final String SHARDS = "shards";
+    static final String LOG = "log";
+    static final String STATE = "state";
 
     public int number() {
         return label.number();
@@ -35,17 +39,17 @@ public record Disk(Path root, DiskLabel label) {
 
     /** Returns the storage node's data directory. */
     public Path shards() {
-        return root.resolve("shards");
+        return root.resolve(SHARDS).resolve(name().toString());
     }
 
     /** Returns the log replica's directory, which exists only on disks that have one. */
     public Path log() {
-        return root.resolve("log");
+        return root.resolve(LOG).resolve(name().toString());
     }
 
     /** Returns the parent of the state stores, which one disk of each machine holds. */
     public Path state() {
-        return root.resolve("state");
+        return root.resolve(STATE).resolve(name().toString());
     }
 
     @Override

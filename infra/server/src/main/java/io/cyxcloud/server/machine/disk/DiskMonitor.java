@@ -1,0 +1,333 @@
+package io.cyxcloud.server.machine.disk;
+
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.format.DataFormat;
+import io.cyxcloud.server.machine.core.DiskEntry;
+import io.cyxcloud.server.machine.core.DiskState;
+import io.cyxcloud.server.machine.core.MachineEntry;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes disks into and out of service, and keeps the machine's roster entry in line with them. One
+ * thread makes all changes; any thread may read, report and listen.
+ *
+ * <p>A new disk is formatted in this order: lock, roster entry, shared files, label. After a crash
+ * before the label, the directory is blank again and its number is retired.
+ */
+final class DiskMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
+
+    private final List<Bay> bays;
+    private final RosterStore roster;
+    private final DiskSet.SharedCopier copier;
+    private final DiskCalls calls;
+    private final List<DiskSet.Listener> listeners;
+    private final Map<Disk, String> reports = new ConcurrentHashMap<>();
+    private final Map<Path, String> problems = new ConcurrentSkipListMap<>();
+    private final Map<Disk, Mount> mounts = new HashMap<>();
+    private volatile List<Disk> healthy = List.of();
+
+    /** The disks in the roster at startup, because their paths change as they are found. */
+    private List<DiskEntry> atStart = List.of();
+
+    DiskMonitor(
+            List<Bay> bays,
+            RosterStore roster,
+            DiskSet.SharedCopier copier,
+            List<DiskSet.Listener> listeners,
+            DiskCalls calls) {
+        this.bays = bays;
+        this.roster = roster;
+        this.copier = copier;
+        this.listeners = listeners;
+        this.calls = calls;
+    }
+
+    List<Disk> healthy() {
+        return healthy;
+    }
+
+    List<String> problems() {
+        return problems.entrySet().stream()
+                .map(problem -> problem.getKey() + " " + problem.getValue())
+                .toList();
+    }
+
+    void report(Disk disk, String reason) {
+        if (healthy.contains(disk)) {
+            reports.putIfAbsent(disk, reason);
+        }
+    }
+
+    /** Takes the disks that were found at startup into service. */
+    void start(Map<Bay, Inspection> found) throws IOException {
+        atStart = roster.self().disks();
+        boolean isFirstStart = found.values().stream().allMatch(Inspection.Blank.class::isInstance);
+        found.forEach((bay, inspection) -> {
+            if (inspection instanceof Inspection.Formatted formatted
+                    && entry(formatted.label()).isEmpty()) {
+                throw DiskChecks.reject(
+                        "%s is labelled %s, but the cluster has no such disk. Do not list it"
+                                .formatted(bay.path(), formatted.label().name()));
+            }
+        });
+        // Known disks come first: a blank directory replaces only a disk that is not elsewhere.
+        for (Map.Entry<Bay, Inspection> entry : found.entrySet()) {
+            if (!(entry.getValue() instanceof Inspection.Blank)) {
+                consider(entry.getKey(), entry.getValue());
+            }
+        }
+        if (!healthy.isEmpty()) {
+            recordStates();
+        }
+        for (Map.Entry<Bay, Inspection> entry : found.entrySet()) {
+            if (entry.getValue() instanceof Inspection.Blank
+                    && (isFirstStart || !healthy.isEmpty())) {
+                consider(entry.getKey(), entry.getValue());
+            }
+        }
+        if (healthy.isEmpty()) {
+            throw new OperatorException("no disk is usable: " + String.join("; ", problems()));
+        }
+        recordStates();
+    }
+
+    /** Probes the working disks and inspects the other directories. */
+    void runRound() throws IOException, InterruptedException {
+        for (Bay bay : bays) {
+            if (bay.disk().isPresent()) {
+                bay.probe().ifPresent(reason -> remove(bay, reason));
+            }
+        }
+        applyReports();
+        for (Bay bay : bays) {
+            Optional<Inspection> content =
+                    bay.disk().isPresent() ? Optional.empty() : bay.inspect();
+            // Without a working disk, a new one would start the machine again with no data.
+            if (content.isEmpty()
+                    || bay.isBackingOff()
+                    || (healthy.isEmpty() && content.get() instanceof Inspection.Blank)) {
+                continue;
+            }
+            consider(bay, content.get());
+            if (bay.disk().isPresent()) {
+                announce(bay.disk().get());
+            }
+        }
+    }
+
+    /** Removes the disks that were reported as failed or have been retired. */
+    void applyReports() throws IOException {
+        for (Bay bay : bays) {
+            bay.disk()
+                    .ifPresent(disk -> {
+                        String reason = reports.remove(disk);
+                        if (isRetired(disk.label())) {
+                            remove(bay, "it was retired");
+                        } else if (reason != null) {
+                            remove(bay, reason);
+                            bay.backOff();
+                        }
+                    });
+        }
+        if (!healthy.isEmpty()) {
+            recordStates();
+        }
+    }
+
+    private void announce(Disk disk) throws IOException {
+        reports.remove(disk);
+        try {
+            copyFilesTo(disk); // again: changes did not reach it until it was in service
+            recordStates();
+        } finally {
+            LOG.info("disk {} is in service", disk);
+            listeners.forEach(listener -> listener.added(disk));
+        }
+    }
+
+    private void remove(Bay bay, String reason) {
+        Disk disk = bay.disk().orElseThrow();
+        bay.empty();
+        mounts.remove(disk);
+        healthy = working();
+        problems.put(bay.path(), "is out of service: " + reason);
+        LOG.error("disk {} is out of service: {}", disk, reason);
+        listeners.forEach(listener -> listener.failed(disk, reason));
+    }
+
+    /** Fills an empty bay if its directory can be used, and otherwise records why not. */
+    private void consider(Bay bay, Inspection content) throws InterruptedIOException {
+        Optional<String> problem;
+        try {
+            problem =
+                    switch (content) {
+                        case Inspection.Formatted formatted -> reopen(bay, formatted);
+                        case Inspection.Blank blank -> format(bay, blank);
+                        case Inspection.Unreadable(String reason) -> Optional.of(reason);
+                        case Inspection.Foreign(String reason) -> Optional.of(reason);
+                    };
+        } catch (InterruptedIOException e) {
+            throw e;
+        } catch (IOException | OperatorException | IllegalStateException e) {
+            String reason = e instanceof IOException io ? Inspection.describe(io) : e.getMessage();
+            problem = Optional.of("cannot be used: " + reason);
+            bay.backOff();
+        }
+        if (problem.isEmpty()) {
+            problems.remove(bay.path());
+            return;
+        }
+        bay.empty();
+        if (!problem.get().equals(problems.put(bay.path(), problem.get()))) {
+            LOG.warn("{} {}", bay.path(), problem.get());
+        }
+    }
+
+    private Optional<String> reopen(Bay bay, Inspection.Formatted formatted) throws IOException {
+        DiskLabel label = formatted.label();
+        if (entry(label).isEmpty()) {
+            return Optional.of("holds a disk of another machine or cluster, and is not used");
+        }
+        if (isRetired(label)) {
+            return Optional.of(
+                    "holds the retired disk %s, and is not used. Empty it to add it as a new disk"
+                            .formatted(label.name()));
+        }
+        if (working().stream().anyMatch(disk -> disk.number() == label.number())) {
+            return Optional.of("holds a copy of disk %s, and is not used".formatted(label.name()));
+        }
+        bay.lock();
+        try {
+            bay.requireWritable();
+            copyFilesTo(new Disk(bay.path(), label));
+        } catch (IOException e) {
+            if (!DiskCalls.isFull(e)) {
+                throw e;
+            }
+        }
+        fill(bay, label, formatted.mount());
+        return Optional.empty();
+    }
+
+    private Optional<String> format(Bay bay, Inspection.Blank blank) throws IOException {
+        List<DiskEntry> known = new ArrayList<>(atStart);
+        known.addAll(roster.self().disks());
+        Optional<Path> missing = blank.mount().missing(bay.path(), known);
+        if (missing.isPresent()) {
+            return Optional.of("is not used, because %s is not mounted".formatted(missing.get()));
+        }
+        var _ = bay.prepare(blank);
+        UUID id = UUID.randomUUID();
+        roster.updateSelf(self -> withNewDisk(self, id, bay.path(), blank.mount()));
+        int number =
+                roster.self().disks().stream()
+                        .filter(disk -> disk.id().equals(id))
+                        .findFirst()
+                        .orElseThrow()
+                        .number();
+        DiskLabel label = new DiskLabel(DataFormat.VERSION, roster.identity(), number, id);
+        copyFilesTo(new Disk(bay.path(), label));
+        bay.label(label);
+        LOG.info("formatted {} as disk {}", bay.path(), label.name());
+        fill(bay, label, blank.mount());
+        return Optional.empty();
+    }
+
+    /** Retires the absent disks that were last seen at a path, and adds a new one there. */
+    private MachineEntry withNewDisk(MachineEntry self, UUID id, Path path, Mount mount) {
+        MachineEntry next = self;
+        for (DiskEntry old : self.memberDisks()) {
+            if (old.path().equals(path.toString()) && find(old).isEmpty()) {
+                next = next.withDisk(old.withState(DiskState.RETIRED));
+            }
+        }
+        return next.withDisk(
+                new DiskEntry(
+                        next.nextDiskNumber(),
+                        id,
+                        DiskState.ACTIVE,
+                        mount.fileSystem(),
+                        path.toString(),
+                        mount.point().toString(),
+                        DiskEntry.NO_LOG_SLOT));
+    }
+
+    private void fill(Bay bay, DiskLabel label, Mount mount) {
+        Disk disk = new Disk(bay.path(), label);
+        bay.fill(disk);
+        mounts.put(disk, mount);
+        healthy = working();
+    }
+
+    private void copyFilesTo(Disk disk) throws IOException {
+        calls.call(() -> {
+            copier.copyTo(disk.shared());
+            return disk;
+        });
+        synchronized (roster) {
+            calls.call(() -> {
+                roster.copyTo(disk);
+                return disk;
+            });
+        }
+    }
+
+    private void recordStates() throws IOException {
+        MachineEntry self = roster.self();
+        if (!withStates(self).equals(self)) {
+            roster.updateSelf(this::withStates);
+        }
+    }
+
+    private MachineEntry withStates(MachineEntry self) {
+        MachineEntry next = self;
+        for (DiskEntry entry : self.memberDisks()) {
+            next =
+                    next.withDisk(
+                            find(entry)
+                                    .map(found -> located(entry, found.getKey(), found.getValue()))
+                                    .orElseGet(() -> entry.withState(DiskState.FAILED)));
+        }
+        return next;
+    }
+
+    private static DiskEntry located(DiskEntry entry, Disk disk, Mount mount) {
+        return entry.withState(entry.state().isWorking() ? entry.state() : DiskState.ACTIVE)
+                .withLocation(mount.fileSystem(), disk.root().toString(), mount.point().toString());
+    }
+
+    private Optional<Map.Entry<Disk, Mount>> find(DiskEntry entry) {
+        return mounts.entrySet().stream()
+                .filter(working -> working.getKey().id().equals(entry.id()))
+                .findFirst();
+    }
+
+    private Optional<DiskEntry> entry(DiskLabel label) {
+        return roster.self()
+                .disk(label.number())
+                .filter(entry -> entry.id().equals(label.id()))
+                .filter(_ -> label.machine().equals(roster.identity()));
+    }
+
+    private boolean isRetired(DiskLabel label) {
+        return entry(label).filter(entry -> entry.state() == DiskState.RETIRED).isPresent();
+    }
+
+    private List<Disk> working() {
+        return mounts.keySet().stream().sorted(Comparator.comparingInt(Disk::number)).toList();
+    }
+}
