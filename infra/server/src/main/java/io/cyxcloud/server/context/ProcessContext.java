@@ -2,15 +2,19 @@ package io.cyxcloud.server.context;
 
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.placement.api.LocalInstance;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.placement.client.ErasureClient;
-import io.cyxcloud.placement.client.RemoteMetadata;
+import io.cyxcloud.placement.client.RoutedMetadata;
 import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.placement.client.StateDigests;
+import io.cyxcloud.placement.client.routing.HttpRoute;
+import io.cyxcloud.placement.client.routing.LocalFirstRoute;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.KeySection;
@@ -58,8 +62,8 @@ public final class ProcessContext implements AutoCloseable {
     private @Nullable NetThreads netThreads;
     private @Nullable Traces traces;
     private @Nullable KeyRing keys;
-    private @Nullable Metadata localMetadata;
-    private @Nullable Metadata remoteMetadata;
+    private @Nullable LocalFirstRoute route;
+    private @Nullable Metadata metadata;
     private @Nullable LogHistory history;
 
     /**
@@ -206,23 +210,36 @@ public final class ProcessContext implements AutoCloseable {
     }
 
     /**
-     * Returns the metadata of this process's placement role if there is one, and otherwise a remote
-     * client.
+     * Returns the metadata client of this process. It calls a local placement role directly, and
+     * stays usable while that role starts, stops or restarts.
      */
     public synchronized Metadata metadata(CyxConfig callerConfig) {
-        if (localMetadata != null) {
-            return localMetadata;
-        }
-        if (remoteMetadata == null) {
-            remoteMetadata =
+        if (metadata == null) {
+            metadata =
                     opened.add(
-                            RemoteMetadata.connect(
-                                    instances(config),
-                                    TlsSection.files(callerConfig.tls()),
-                                    foregroundLog(),
-                                    METADATA_DEADLINE));
+                            new RoutedMetadata(
+                                    route(callerConfig), commandLog(), METADATA_DEADLINE));
         }
-        return remoteMetadata;
+        return metadata;
+    }
+
+    /** Declares that a placement role will run here, so that earlier queries wait for it. */
+    public void expectLocalMetadata() {
+        route(config).expectLocal();
+    }
+
+    /** Makes {@link #metadata} use this process's placement role, until the result is closed. */
+    public AutoCloseable attachMetadata(LocalInstance instance) {
+        return route(config).attach(instance);
+    }
+
+    private synchronized LocalFirstRoute route(CyxConfig callerConfig) {
+        if (route == null) {
+
+            TlsFiles tls = TlsSection.files((manyRoles ? config : callerConfig).tls());
+            route = new LocalFirstRoute(instances(config), seeds -> new HttpRoute(seeds, tls));
+        }
+        return route;
     }
 
     public CommandLog commandLog() {
@@ -266,13 +283,6 @@ public final class ProcessContext implements AutoCloseable {
                 .map(String::strip)
                 .map(QueryEndpoint::parse)
                 .toList();
-    }
-
-    /**
-     * Sets the metadata of the placement role in this process, or null once that role has stopped.
-     */
-    public synchronized void setLocalMetadata(@Nullable Metadata metadata) {
-        localMetadata = metadata;
     }
 
     @Override

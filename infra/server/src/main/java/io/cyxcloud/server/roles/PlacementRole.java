@@ -166,7 +166,9 @@ final class PlacementRole {
                                     context.foregroundLog(),
                                     context.traces().ofMetadata(meters),
                                     checkpoints));
-            ClusterFiles files = parts.add(ClusterFiles.open(config, context, service.metadata()));
+            parts.add(context.attachMetadata(service));
+            ClusterFiles files =
+                    parts.add(ClusterFiles.open(config, context, context.metadata(config)));
             service.serveArchive(new FileArchive(files), ArchiveReaders::mayRead);
             context.startup().await(service::startupProgress);
             if (config.log().checkpoints()) {
@@ -189,8 +191,7 @@ final class PlacementRole {
                             config.placement().autoTrimKeep()));
         }
         PlacementMeters.watch(parts.add(context.meters()), service);
-        context.setLocalMetadata(service.metadata());
-        parts.add(() -> context.setLocalMetadata(null));
+
         parts.add(context.healthChecks().register(RoleKind.PLACEMENT.command(), service::problem));
         return parts;
     }

@@ -36,6 +36,11 @@ final class BrokerEndOffsetFetcher implements AutoCloseable {
 
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
     private static final long IDLE_MS = 60_000;
+    private static final int NO_EPOCH = -1;
+
+    /** The responses of a replica whose leader epoch is not newer than that of the request. */
+    private static final Set<Errors> CONFIRMATIONS =
+            Set.of(Errors.NONE, Errors.NOT_LEADER_OR_FOLLOWER, Errors.UNKNOWN_LEADER_EPOCH);
 
     /** The ListOffsets version, supported since Kafka 3.0. */
     private static final short VERSION = 7;
@@ -57,7 +62,16 @@ final class BrokerEndOffsetFetcher implements AutoCloseable {
      */
     static final Duration RECONNECT_AFTER = Duration.ofMillis(50);
 
+    /** The part that the broker plays for the requested partitions. */
+    enum Role {
+        /** It reports end offsets. */
+        LEADER,
+        /** It confirms that it knows no newer leader epoch. Its results are always 0. */
+        WITNESS
+    }
+
     private final Node broker;
+    private final Role role;
     private final HostResolver resolver;
     private final ChannelBuilder security;
     private final ConcurrentMap<TopicPartition, Integer> epochs;
@@ -78,10 +92,12 @@ final class BrokerEndOffsetFetcher implements AutoCloseable {
      */
     BrokerEndOffsetFetcher(
             Node broker,
+            Role role,
             HostResolver resolver,
             ChannelBuilder security,
             ConcurrentMap<TopicPartition, Integer> epochs) {
         this.broker = broker;
+        this.role = role;
         this.resolver = resolver;
         this.security = security;
         this.epochs = epochs;
@@ -164,13 +180,17 @@ final class BrokerEndOffsetFetcher implements AutoCloseable {
         return offsets;
     }
 
-    private static ListOffsetsRequest request(Set<TopicPartition> partitions) {
+    private ListOffsetsRequest request(Set<TopicPartition> partitions) {
         Map<TopicPartition, ListOffsetsPartition> latest = new HashMap<>();
         for (TopicPartition entry : partitions) {
             latest.put(
                     entry,
                     new ListOffsetsPartition()
                             .setPartitionIndex(entry.partition())
+                            .setCurrentLeaderEpoch(
+                                    role == Role.WITNESS
+                                            ? epochs.getOrDefault(entry, NO_EPOCH)
+                                            : NO_EPOCH)
                             .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
         }
         return ListOffsetsRequest.Builder.forConsumer(false, IsolationLevel.READ_UNCOMMITTED)
@@ -182,7 +202,11 @@ final class BrokerEndOffsetFetcher implements AutoCloseable {
             TopicPartition partition,
             @Nullable ListOffsetsPartitionResponse offsets,
             CompletableFuture<Long> result) {
-        if (offsets != null && offsets.errorCode() != Errors.NONE.code()) {
+        if (role == Role.WITNESS
+                && offsets != null
+                && CONFIRMATIONS.contains(Errors.forCode(offsets.errorCode()))) {
+            result.complete(0L);
+        } else if (offsets != null && offsets.errorCode() != Errors.NONE.code()) {
             result.completeExceptionally(Errors.forCode(offsets.errorCode()).exception());
         } else if (offsets == null || offsets.offset() < 0) {
             result.completeExceptionally(

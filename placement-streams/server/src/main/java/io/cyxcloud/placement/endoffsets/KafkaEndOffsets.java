@@ -2,6 +2,7 @@ package io.cyxcloud.placement.endoffsets;
 
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.placement.endoffsets.BrokerEndOffsetFetcher.Role;
 import io.cyxcloud.placement.query.EndOffsetSource;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * It also refreshes all leaders every second, because a deposed leader may still respond, and to
  * detect whether any broker is reachable.
  *
+ * <p>An end offset is reported only under a {@link LeaderLease}.
+ *
  * <p>Reading uncommitted end offsets is correct here, because the command topics are not
  * transactional.
  */
@@ -45,6 +49,8 @@ public final class KafkaEndOffsets implements EndOffsetSource {
     private final Map<TopicPartition, BrokerEndOffsetFetcher> leaders = new ConcurrentHashMap<>();
     private final ConcurrentMap<TopicPartition, Integer> epochs = new ConcurrentHashMap<>();
     private final Map<Integer, BrokerEndOffsetFetcher> brokers = new ConcurrentHashMap<>();
+    private final Map<Integer, BrokerEndOffsetFetcher> witnesses = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, LeaderLease> leases = new ConcurrentHashMap<>();
     private final Thread thread;
     private volatile long lastResponseNs = System.nanoTime();
 
@@ -72,8 +78,28 @@ public final class KafkaEndOffsets implements EndOffsetSource {
     public CompletableFuture<Long> endOffset(Topic<?> topic, int partition) {
         TopicPartition topicPartition = new TopicPartition(topic.name(), partition);
         BrokerEndOffsetFetcher leader = leaders.get(topicPartition);
-        return (leader == null ? unrouted.add(topicPartition) : fetch(leader, topicPartition))
-                .copy();
+        LeaderLease lease = lease(topicPartition);
+        boolean trusted = leader != null && lease.isValid();
+        CompletableFuture<Long> end =
+                leader == null ? unrouted.add(topicPartition) : fetch(leader, topicPartition);
+        return trusted
+                ? end.copy()
+                : end.thenCompose(offset ->
+                        lease.renew()
+                                .thenApply(confirmed -> {
+                                    if (!confirmed) {
+                                        leaders.remove(topicPartition);
+                                        throw new IllegalStateException(
+                                                "too few replicas of "
+                                                        + topicPartition
+                                                        + " confirm its leader");
+                                    }
+                                    return offset;
+                                }));
+    }
+
+    private LeaderLease lease(TopicPartition partition) {
+        return leases.computeIfAbsent(partition, _ -> new LeaderLease(System::nanoTime));
     }
 
     /** Returns the time since any broker last responded. */
@@ -91,6 +117,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
             Thread.currentThread().interrupt();
         }
         brokers.values().forEach(BrokerEndOffsetFetcher::close);
+        witnesses.values().forEach(BrokerEndOffsetFetcher::close);
     }
 
     private CompletableFuture<Long> fetch(BrokerEndOffsetFetcher leader, TopicPartition partition) {
@@ -123,10 +150,10 @@ public final class KafkaEndOffsets implements EndOffsetSource {
             // Probe even without a waiting reader, to learn a new leader's epoch before the old
             // leader returns.
             for (TopicPartition known : epochs.keySet()) {
-                forward(leader(topics, known), known, new CompletableFuture<>());
+                forward(find(topics, known), known, new CompletableFuture<>());
             }
             batch.forEach(
-                    (partition, result) -> forward(leader(topics, partition), partition, result));
+                    (partition, result) -> forward(find(topics, partition), partition, result));
         } catch (RuntimeException | Error e) {
             // Keep the thread alive, because its death would go unnoticed.
             batch.values().forEach(result -> result.completeExceptionally(e));
@@ -134,12 +161,15 @@ public final class KafkaEndOffsets implements EndOffsetSource {
     }
 
     private void forward(
-            @Nullable Node leader, TopicPartition partition, CompletableFuture<Long> result) {
-        if (leader == null) {
+            @Nullable PartitionInfo info,
+            TopicPartition partition,
+            CompletableFuture<Long> result) {
+        if (info == null || info.leader() == null || info.leader().isEmpty()) {
             result.completeExceptionally(new IllegalStateException(partition + " has no leader"));
             return;
         }
-        BrokerEndOffsetFetcher fetcher = fetcherFor(leader);
+        lease(partition).setReplicas(info.replicas().length, witnessesOf(info, partition));
+        BrokerEndOffsetFetcher fetcher = fetcherFor(info.leader(), Role.LEADER);
         leaders.put(partition, fetcher);
         var _ =
                 fetch(fetcher, partition)
@@ -152,32 +182,43 @@ public final class KafkaEndOffsets implements EndOffsetSource {
                         });
     }
 
+    private List<LeaderLease.Witness> witnessesOf(PartitionInfo info, TopicPartition partition) {
+        if (LeaderLease.confirmationCount(info.replicas().length) == 0) {
+            return List.of();
+        }
+        return Stream.of(info.replicas())
+                .filter(replica -> !replica.isEmpty() && replica.id() != info.leader().id())
+                .map(replica -> fetcherFor(replica, Role.WITNESS))
+                .<LeaderLease.Witness>map(fetcher -> () -> fetcher.end(partition))
+                .toList();
+    }
+
     /** Returns the broker's fetcher, replacing it if the broker's address has changed. */
-    private BrokerEndOffsetFetcher fetcherFor(Node broker) {
-        BrokerEndOffsetFetcher known = brokers.get(broker.id());
+    private BrokerEndOffsetFetcher fetcherFor(Node broker, Role role) {
+        Map<Integer, BrokerEndOffsetFetcher> fetchers = role == Role.LEADER ? brokers : witnesses;
+        BrokerEndOffsetFetcher known = fetchers.get(broker.id());
         if (known != null && known.broker().equals(broker)) {
             return known;
         }
         BrokerEndOffsetFetcher fetcher =
                 new BrokerEndOffsetFetcher(
                         broker,
+                        role,
                         InetAddress::getAllByName,
                         ClientUtils.createChannelBuilder(security, Time.SYSTEM, new LogContext()),
                         epochs);
-        brokers.put(broker.id(), fetcher);
+        fetchers.put(broker.id(), fetcher);
         if (known != null) {
             known.close();
         }
         return fetcher;
     }
 
-    private static @Nullable Node leader(
+    private static @Nullable PartitionInfo find(
             Map<String, List<PartitionInfo>> topics, TopicPartition partition) {
         return topics.getOrDefault(partition.topic(), List.of()).stream()
                 .filter(info -> info.partition() == partition.partition())
                 .findFirst()
-                .map(PartitionInfo::leader)
-                .filter(leader -> !leader.isEmpty())
                 .orElse(null);
     }
 }

@@ -2,6 +2,7 @@ package io.cyxcloud.placement.runtime;
 
 import io.cyxcloud.events.codec.Decoded;
 import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.log.BurstClient;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.topic.Topic;
@@ -13,20 +14,19 @@ import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Finds emitted offsets by reading the last committed record of a partition. Each call opens a
- * connection. Thread-safe.
- */
+/** Finds emitted offsets by reading the last committed record of a partition. Thread-safe. */
 public final class KafkaEmittedOffsets implements EmittedOffsets {
     /** Outlasts the election of a new leader, because a failure restarts the stream thread. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static final RecordDecoder<ClusterMap> MAP = RecordDecoder.strict(Topics.CLUSTER_MAP);
 
-    private final KafkaAccess kafka;
+    private final BurstClient<RecordCursor> cursor; // used under the lock of this instance
 
     public KafkaEmittedOffsets(KafkaAccess kafka) {
-        this.kafka = kafka;
+        this.cursor =
+                new BurstClient<>(
+                        () -> RecordCursor.committed(kafka, TIMEOUT), RecordCursor::close);
     }
 
     @Override
@@ -62,10 +62,9 @@ public final class KafkaEmittedOffsets implements EmittedOffsets {
         return decoded instanceof Decoded.Valid || decoded instanceof Decoded.Newer;
     }
 
-    private Optional<ConsumerRecord<byte[], byte[]>> last(
+    private synchronized Optional<ConsumerRecord<byte[], byte[]>> last(
             TopicPartition partition, Predicate<ConsumerRecord<byte[], byte[]>> filter) {
-        try (RecordCursor cursor = RecordCursor.committed(kafka, TIMEOUT)) {
-            return Optional.ofNullable(cursor.last(cursor.open(partition), filter));
-        }
+        return cursor.use(
+                opened -> Optional.ofNullable(opened.last(opened.open(partition), filter)));
     }
 }

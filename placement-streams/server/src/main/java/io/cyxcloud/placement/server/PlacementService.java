@@ -14,9 +14,9 @@ import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.CommandLog;
-import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.LocalInstance;
 import io.cyxcloud.placement.api.MetadataRoute;
-import io.cyxcloud.placement.client.RoutedMetadata;
+import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.clock.ClockMonitor;
 import io.cyxcloud.placement.endoffsets.KafkaEndOffsets;
 import io.cyxcloud.placement.integrity.DerivedTopics;
@@ -56,15 +56,13 @@ import org.slf4j.LoggerFactory;
  * A placement instance, consisting of the Kafka Streams application that folds the event log and
  * the query server. Thread-safe.
  */
-public final class PlacementService implements AutoCloseable {
+public final class PlacementService implements LocalInstance, AutoCloseable {
     /** The {@link #applicationId} without the {@link TopicPrefix}. */
     public static final String APPLICATION_ID = "cyx-placement";
 
-    /** The timeout of calls made through {@link #metadata}. */
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
-
     private static final Logger LOG = LoggerFactory.getLogger(PlacementService.class);
 
+    private final QueryEndpoint endpoint;
     private final EventLog log;
     private final LiveStores stores;
     private final FoldSupervisor folds;
@@ -75,7 +73,7 @@ public final class PlacementService implements AutoCloseable {
     private final KafkaEndOffsets endOffsets;
     private final MetadataRoute queries;
     private final QueryServer server;
-    private final Metadata metadata;
+
     private final LifecycleSweep lifecycles;
     private final PartitionMonitor monitor;
 
@@ -85,6 +83,7 @@ public final class PlacementService implements AutoCloseable {
             EventLog log,
             QueryListener listener,
             CheckpointSource checkpoints) {
+        this.endpoint = config.endpoint();
         this.log = log;
         FoldLimits limits = limits(config.rules(), kafka, log);
         stores =
@@ -138,7 +137,7 @@ public final class PlacementService implements AutoCloseable {
             stores.close();
             throw e;
         }
-        metadata = new RoutedMetadata(queries, CommandLog.of(log), CALL_TIMEOUT);
+
         lifecycles =
                 LifecycleSweep.start(
                         served,
@@ -155,8 +154,7 @@ public final class PlacementService implements AutoCloseable {
     /**
      * Starts the service. The topics must exist.
      *
-     * @param log used for the commands of {@link #metadata} and for idle ticks; it is not closed
-     *     with the service
+     * @param log used for idle ticks and maintenance commands; it is not closed with the service
      * @param listener notified of every query
      * @param checkpoints used by a store that has no usable local state, from any thread
      */
@@ -178,9 +176,24 @@ public final class PlacementService implements AutoCloseable {
         server.serve(new ArchiveEndpoint(archive, mayRead));
     }
 
-    /** Returns an in-process metadata client. */
-    public Metadata metadata() {
-        return metadata;
+    @Override
+    public QueryEndpoint endpoint() {
+        return endpoint;
+    }
+
+    @Override
+    public boolean serves(MetadataTable table, int partition) {
+        return served.serves(table, partition);
+    }
+
+    @Override
+    public boolean hasPeers() {
+        return folds.group().size() > 1;
+    }
+
+    @Override
+    public MetadataRoute queries() {
+        return queries;
     }
 
     /**
@@ -286,7 +299,7 @@ public final class PlacementService implements AutoCloseable {
         backoff.close();
         folds.close();
         stores.close();
-        metadata.close();
+
         queries.close();
     }
 

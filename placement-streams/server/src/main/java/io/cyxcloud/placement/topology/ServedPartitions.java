@@ -91,6 +91,11 @@ public final class ServedPartitions {
         return served(views(table).get(partition), partition).open();
     }
 
+    /** Returns whether a partition is served here. */
+    public boolean serves(MetadataTable table, int partition) {
+        return views(table).containsKey(partition);
+    }
+
     /** Returns every input partition that reads can wait for, with its position. */
     public Map<TopicPartition, OpenPartition<?>> inputs() {
         Map<TopicPartition, OpenPartition<?>> inputs = new HashMap<>();

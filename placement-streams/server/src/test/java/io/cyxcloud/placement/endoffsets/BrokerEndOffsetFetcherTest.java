@@ -28,6 +28,7 @@ class BrokerEndOffsetFetcherTest {
     private final BrokerEndOffsetFetcher fetcher =
             new BrokerEndOffsetFetcher(
                     broker.node(),
+                    BrokerEndOffsetFetcher.Role.LEADER,
                     _ -> addresses.toArray(InetAddress[]::new),
                     plaintext(),
                     new ConcurrentHashMap<>());

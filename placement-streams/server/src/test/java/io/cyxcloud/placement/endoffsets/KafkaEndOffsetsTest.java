@@ -18,6 +18,7 @@ import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +33,8 @@ class KafkaEndOffsetsTest {
     /** The last entry is broker 2 at a different address. */
     private final List<ScriptedBroker> brokers =
             IntStream.of(1, 2, 3, 2).mapToObj(ScriptedBroker::new).toList();
+
+    private volatile Node[] replicas = new Node[0];
 
     private final KafkaEndOffsets endOffsets =
             new KafkaEndOffsets(KafkaAccess.of("none:1"), new Brokers());
@@ -54,7 +57,7 @@ class KafkaEndOffsetsTest {
                                             TOPIC,
                                             p,
                                             broker(leaders.get(p)).node(),
-                                            new Node[0],
+                                            replicas,
                                             new Node[0]))
                             .toList());
         }
@@ -131,6 +134,22 @@ class KafkaEndOffsetsTest {
                                 .failsWithin(SOON)
                                 .withThrowableThat()
                                 .withMessageContaining("no longer leads"));
+    }
+
+    @Test
+    void rejectsLeaderThatNoOtherReplicaConfirms() {
+        replicas = new Node[] {broker(1).node(), broker(2).node(), broker(3).node()};
+        broker(2).stopResponding();
+        broker(3).error = Errors.FENCED_LEADER_EPOCH;
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() ->
+                        assertThat(end(0))
+                                .failsWithin(SOON)
+                                .withThrowableThat()
+                                .withMessageContaining("confirm its leader"));
+
+        broker(3).error = Errors.NOT_LEADER_OR_FOLLOWER;
+        awaitEnd(0, 100);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.store.live;
 
+import io.cyxcloud.events.log.BurstClient;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RecordCursor;
 import java.io.IOException;
@@ -19,30 +20,38 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 
 /** The changelogs on real brokers. */
 public final class KafkaChangelogs implements Changelogs {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final KafkaAccess kafka;
-    private final Admin admin;
+    private final BurstClient<Admin> admin;
     private final ReentrantLock cursorLock = new ReentrantLock();
-    private @Nullable RecordCursor cursor; // guarded by cursorLock
+    private final BurstClient<RecordCursor> cursor; // used under cursorLock
 
     public KafkaChangelogs(KafkaAccess kafka) {
         this.kafka = kafka;
+        Map<String, Integer> timeouts =
+                Map.of(
+                        "request.timeout.ms",
+                        (int) TIMEOUT.toMillis(),
+                        "default.api.timeout.ms",
+                        (int) TIMEOUT.toMillis());
         this.admin =
-                Admin.create(
-                        kafka.with(
-                                Map.of(
-                                        "request.timeout.ms", (int) TIMEOUT.toMillis(),
-                                        "default.api.timeout.ms", (int) TIMEOUT.toMillis())));
+                new BurstClient<>(
+                        () -> Admin.create(kafka.with(timeouts)),
+                        idle -> idle.close(Duration.ZERO));
+        this.cursor =
+                new BurstClient<>(
+                        () -> RecordCursor.uncommitted(kafka, TIMEOUT), RecordCursor::close);
     }
 
     @Override
     public String topicId(TopicPartition changelog) throws IOException {
-        var topics = await(admin.describeTopics(List.of(changelog.topic())).allTopicNames());
+        var topics =
+                admin.use(client ->
+                        await(client.describeTopics(List.of(changelog.topic())).allTopicNames()));
         return Objects.requireNonNull(topics.get(changelog.topic())).topicId().toString();
     }
 
@@ -61,15 +70,14 @@ public final class KafkaChangelogs implements Changelogs {
             throw interrupted();
         }
         try {
-            if (cursor == null) {
-                cursor = RecordCursor.uncommitted(kafka, TIMEOUT);
-            }
-            var _ = cursor.open(changelog);
-            ConsumerRecord<byte[], byte[]> record = cursor.at(offset);
-            requireRetained(cursor, changelog, offset);
-            return record == null
-                    ? OptionalInt.empty()
-                    : OptionalInt.of(ChangelogPosition.checksum(record.key(), record.value()));
+            return cursor.use(opened -> {
+                var _ = opened.open(changelog);
+                ConsumerRecord<byte[], byte[]> record = opened.at(offset);
+                requireRetained(opened, changelog, offset);
+                return record == null
+                        ? OptionalInt.empty()
+                        : OptionalInt.of(ChangelogPosition.checksum(record.key(), record.value()));
+            });
         } catch (KafkaException e) {
             throw new IOException("cannot read " + changelog + ": " + e.getMessage(), e);
         } finally {
@@ -96,15 +104,7 @@ public final class KafkaChangelogs implements Changelogs {
 
     @Override
     public void close() {
-        admin.close(Duration.ZERO);
-        cursorLock.lock();
-        try {
-            if (cursor != null) {
-                cursor.close();
-            }
-        } finally {
-            cursorLock.unlock();
-        }
+        // The clients close themselves when they are idle.
     }
 
     /** A cursor skips truncated offsets, which must not be taken for offsets without a record. */
@@ -116,7 +116,10 @@ public final class KafkaChangelogs implements Changelogs {
     }
 
     private long offset(TopicPartition changelog, OffsetSpec spec) throws IOException {
-        return await(admin.listOffsets(Map.of(changelog, spec)).partitionResult(changelog))
+        return admin.use(client ->
+                        await(
+                                client.listOffsets(Map.of(changelog, spec))
+                                        .partitionResult(changelog)))
                 .offset();
     }
 
