@@ -4,6 +4,7 @@ import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.RecordRates;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.perf.cluster.BenchCluster;
 import io.cyxcloud.perf.measure.ProcessTable;
 import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.perf.s3.StoredObjects;

@@ -9,6 +9,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.perf.cluster.BenchCluster;
 import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.perf.s3.StoredObjects;
 import io.cyxcloud.server.config.ByteSize;

@@ -10,6 +10,7 @@ import io.cyxcloud.ingest.api.ShardRebuilder;
 import io.cyxcloud.ingest.api.ShardRebuilder.Outcome;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
+import io.cyxcloud.perf.cluster.BenchCluster;
 import io.cyxcloud.repair.RepairConfig;
 import io.cyxcloud.shardstore.client.ShardClient;
 import java.io.IOException;

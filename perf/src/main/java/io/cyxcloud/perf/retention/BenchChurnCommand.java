@@ -1,7 +1,7 @@
 package io.cyxcloud.perf.retention;
 
+import io.cyxcloud.perf.cluster.BenchCluster;
 import io.cyxcloud.perf.measure.OpenLoopLoad;
-import io.cyxcloud.perf.repair.BenchCluster;
 import io.cyxcloud.perf.s3.StoredObjects;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.process.DirectoryTree;

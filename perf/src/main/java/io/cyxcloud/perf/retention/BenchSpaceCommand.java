@@ -1,6 +1,6 @@
 package io.cyxcloud.perf.retention;
 
-import io.cyxcloud.perf.repair.BenchCluster;
+import io.cyxcloud.perf.cluster.BenchCluster;
 import io.cyxcloud.perf.s3.StoredObjects;
 import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;

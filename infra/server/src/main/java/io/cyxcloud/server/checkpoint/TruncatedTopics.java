@@ -1,7 +1,6 @@
 package io.cyxcloud.server.checkpoint;
 
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
@@ -12,6 +11,7 @@ import io.cyxcloud.placement.server.PlacementService;
 import io.cyxcloud.server.backup.CausalEndOffsets;
 import io.cyxcloud.server.backup.core.ExportOrder;
 import io.cyxcloud.server.broker.AdminFutures;
+import io.cyxcloud.server.broker.ReplicaSizes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,11 +25,9 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DeleteRecordsOptions;
 import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
-import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.slf4j.Logger;
@@ -145,22 +143,14 @@ final class TruncatedTopics {
 
     /** Returns the size in bytes of each partition's largest replica. */
     Map<TopicPartition, Long> sizes() throws InterruptedException {
-        List<Integer> brokers =
-                AdminFutures.get(admin.describeCluster().nodes()).stream().map(Node::id).toList();
-        var options = new DescribeLogDirsOptions().timeoutMs(SIZES_TIMEOUT_MS);
         Map<TopicPartition, Long> sizes = new HashMap<>();
-        for (var response : admin.describeLogDirs(brokers, options).descriptions().values()) {
-            try {
-                for (LogDirDescription directory : AdminFutures.get(response).values()) {
-                    directory
-                            .replicaInfos()
-                            .forEach((partition, replica) ->
-                                    sizes.merge(partition, replica.size(), Math::max));
-                }
-            } catch (LogUnavailableException e) {
-                LOG.debug("A broker did not report the sizes of its partitions", e);
-            }
-        }
+        ReplicaSizes.read(
+                        admin,
+                        _ -> true,
+                        new DescribeLogDirsOptions().timeoutMs(SIZES_TIMEOUT_MS),
+                        e -> LOG.debug("A broker did not report the sizes of its partitions", e))
+                .forEach((replica, sizeBytes) ->
+                        sizes.merge(new TopicPartition(replica.topic(), replica.partition()), sizeBytes, Math::max));
         sizes.keySet().removeIf(partition -> !partitions.containsKey(partition.topic()));
         return sizes.isEmpty() ? estimatedSizes() : sizes;
     }

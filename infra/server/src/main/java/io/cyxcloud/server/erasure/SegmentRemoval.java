@@ -6,6 +6,7 @@ import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.server.PlacementService;
 import io.cyxcloud.server.broker.AdminFutures;
+import io.cyxcloud.server.broker.ReplicaSizes;
 import io.cyxcloud.server.checkpoint.Checkpointer;
 import io.cyxcloud.server.erasure.core.ReplicaShrinkage;
 import java.io.IOException;
@@ -21,9 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.LogDirDescription;
+import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.config.ConfigResource;
@@ -225,28 +225,14 @@ final class SegmentRemoval implements AutoCloseable {
     /** Returns the sizes in bytes of those replicas that are online. */
     private Map<TopicPartitionReplica, Long> sizes(Set<TopicPartitionReplica> wanted)
             throws InterruptedException {
-        // A request to a broker that is down would only time out.
-        List<Integer> brokers =
-                AdminFutures.get(admin.describeCluster().nodes()).stream()
-                        .map(Node::id)
-                        .filter(id -> wanted.stream().anyMatch(replica -> replica.brokerId() == id))
-                        .toList();
-        Map<TopicPartitionReplica, Long> sizes = new HashMap<>();
-        AdminFutures.get(admin.describeLogDirs(brokers).allDescriptions())
-                .forEach((broker, directories) -> {
-                    for (LogDirDescription directory : directories.values()) {
-                        directory
-                                .replicaInfos()
-                                .forEach((partition, info) ->
-                                        sizes.merge(
-                                                new TopicPartitionReplica(
-                                                        partition.topic(),
-                                                        partition.partition(),
-                                                        broker),
-                                                info.size(),
-                                                Long::sum));
-                    }
-                });
+        Map<TopicPartitionReplica, Long> sizes =
+                ReplicaSizes.read(
+                        admin,
+                        id -> wanted.stream().anyMatch(replica -> replica.brokerId() == id),
+                        new DescribeLogDirsOptions(),
+                        failure -> {
+                            throw failure;
+                        });
         sizes.keySet().retainAll(wanted);
         return sizes;
     }

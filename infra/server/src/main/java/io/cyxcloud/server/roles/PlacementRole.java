@@ -102,6 +102,7 @@ final class PlacementRole {
     }
 
     private static void startCheckpoints(
+            String name,
             CyxConfig config,
             ProcessContext context,
             PlacementService service,
@@ -120,10 +121,7 @@ final class PlacementRole {
                         new StorePurgeAgent(
                                 context.kafka(),
                                 context.foregroundLog(),
-                                name(
-                                        new QueryEndpoint(
-                                                config.placement().host(),
-                                                config.placement().port())),
+                                name,
                                 config.placement().dataDir(),
                                 config.log().erasureDeadline(),
                                 service::purgeStores));
@@ -139,9 +137,10 @@ final class PlacementRole {
         DataFormat.PLACEMENT.require(config.placement().dataDir());
         QueryEndpoint endpoint =
                 new QueryEndpoint(config.placement().host(), config.placement().port());
+        String name = name(endpoint);
         PlacementConfig placementConfig =
                 new PlacementConfig(
-                        name(endpoint),
+                        name,
                         config.placement().dataDir(),
                         cacheBytes(config, context.hasManyRoles() ? 0 : memoryBytes()),
                         config.log().retention(),
@@ -174,7 +173,7 @@ final class PlacementRole {
             if (config.log().checkpoints()) {
                 parts.add(
                         new EmptyLogGuard(context.kafka(), files.nodeFiles(), context::roleFailed));
-                startCheckpoints(config, context, service, files, parts);
+                startCheckpoints(name, config, context, service, files, parts);
             } else {
                 CheckpointMeters.watch(parts.add(context.meters()), Optional::empty);
             }

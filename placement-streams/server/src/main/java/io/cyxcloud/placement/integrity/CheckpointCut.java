@@ -7,7 +7,6 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.chunk.ChunkChangelog;
 import io.cyxcloud.placement.chunk.core.ReferenceChecksum;
 import io.cyxcloud.placement.runtime.AggregateKind;
-import io.cyxcloud.placement.runtime.LogEvidence;
 import io.cyxcloud.placement.runtime.RecordAnchor;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.ByteBuffer;
@@ -18,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -96,17 +94,9 @@ public final class CheckpointCut {
      */
     public Optional<String> mismatch(RecordCursor log, Collection<TopicPartition> sources) {
         for (TopicPartition source : sources) {
-            var _ = log.open(source);
-            RecordAnchor anchor = anchors.get(source);
-            if (anchor == null) {
-                if (log.beginning() > 0) {
-                    return Optional.of(source + " is truncated beyond it");
-                }
-                continue;
-            }
-            ConsumerRecord<byte[], byte[]> record = log.at(anchor.offset());
-            if (record == null || !anchor.matches(record)) {
-                return Optional.of(LogEvidence.replaced(source, anchor));
+            Optional<String> mismatch = RecordAnchor.mismatch(log, source, anchors.get(source));
+            if (mismatch.isPresent()) {
+                return mismatch;
             }
         }
         // A checkpoint that was written between a loss and its detection has valid anchors.

@@ -2,7 +2,6 @@ package io.cyxcloud.placement.replay;
 
 import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.placement.runtime.AggregateKind;
-import io.cyxcloud.placement.runtime.LogEvidence;
 import io.cyxcloud.placement.runtime.RecordAnchor;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
@@ -13,9 +12,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
 
@@ -89,24 +88,15 @@ record ReplaySeed(StandaloneRocksStore store, Map<TopicPartition, Long> offsets)
             if (applied >= ends.getOrDefault(input, 0L)) {
                 throw new IOException("it is later than the end of the replay in " + input);
             }
-            if (beginning(log, input) > Math.max(0, applied)) {
-                throw new IOException(input + " is truncated beyond it");
-            }
-            if (applied >= 0) {
-                RecordAnchor anchor = new RecordAnchor(applied, rows.positionChecksum(index));
-                ConsumerRecord<byte[], byte[]> record = log.at(applied);
-                if (record == null || !anchor.matches(record)) {
-                    throw new IOException(LogEvidence.replaced(input, anchor));
-                }
+            RecordAnchor anchor =
+                    applied < 0 ? null : new RecordAnchor(applied, rows.positionChecksum(index));
+            Optional<String> mismatch = RecordAnchor.mismatch(log, input, anchor);
+            if (mismatch.isPresent()) {
+                throw new IOException(mismatch.get());
             }
             offsets.put(input, applied + 1);
         }
         return offsets;
-    }
-
-    private static long beginning(RecordCursor log, TopicPartition input) {
-        var _ = log.open(input);
-        return log.beginning();
     }
 
     private static void discard(StandaloneRocksStore store, Path path) throws IOException {

@@ -1,4 +1,4 @@
-package io.cyxcloud.perf.repair;
+package io.cyxcloud.perf.cluster;
 
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.cli.dev.DevCluster;
@@ -89,24 +89,24 @@ public final class BenchCluster implements AutoCloseable {
         }
     }
 
-    DevCluster roles() {
+    public DevCluster roles() {
         return cluster;
     }
 
-    KafkaAccess kafka() {
+    public KafkaAccess kafka() {
         return context.kafka();
     }
 
-    ClusterMap map() {
+    public ClusterMap map() {
         return context.cluster().map();
     }
 
-    ChunkDirectory directory() {
+    public ChunkDirectory directory() {
         return new PlacedChunkDirectory(context.cluster(), context.metadata(config));
     }
 
     /** Creates a shard client, which the caller must close. */
-    ShardClient shardClient() throws IOException {
+    public ShardClient shardClient() throws IOException {
         return context.shardClient(config);
     }
 
@@ -120,7 +120,7 @@ public final class BenchCluster implements AutoCloseable {
     }
 
     /** Returns the locations of all chunks ever placed. */
-    List<ChunkLocation> chunks() {
+    public List<ChunkLocation> chunks() {
         Set<ChunkId> placed = new LinkedHashSet<>();
         EventTail<?> tail = new EventTail<>(kafka(), Topics.PLACEMENTS, EventTail.From.BEGINNING);
         try {
@@ -139,20 +139,20 @@ public final class BenchCluster implements AutoCloseable {
     }
 
     /** Waits until the cluster has marked the node as failed. */
-    void awaitFailed(String node) throws InterruptedException {
+    public void awaitFailed(String node) throws InterruptedException {
         await(() -> hasFailed(new NodeId(node)));
     }
 
-    boolean hasFailed(NodeId node) {
+    public boolean hasFailed(NodeId node) {
         return map().node(node).filter(n -> n.health() != NodeHealth.FAILED).isEmpty();
     }
 
-    void awaitHealthy(int count) throws InterruptedException {
+    public void awaitHealthy(int count) throws InterruptedException {
         await(() -> map().healthyCount() == count);
     }
 
     /** Waits until exactly this many chunks are degraded. */
-    void awaitDegraded(long count) throws InterruptedException {
+    public void awaitDegraded(long count) throws InterruptedException {
         AtomicReference<@Nullable RedundancySummary> last = new AtomicReference<>();
         try {
             await(() -> {
@@ -191,7 +191,8 @@ public final class BenchCluster implements AutoCloseable {
         }
     }
 
-    static void await(BooleanSupplier condition) throws InterruptedException {
+    /** Polls the condition, and throws {@link IllegalStateException} after five minutes. */
+    public static void await(BooleanSupplier condition) throws InterruptedException {
         long endNs = System.nanoTime() + WAIT_TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - endNs > 0) {

@@ -1,0 +1,5 @@
+/** The development cluster that benchmarks start and inspect. */
+@NullMarked
+package io.cyxcloud.perf.cluster;
+
+import org.jspecify.annotations.NullMarked;
