@@ -8,6 +8,7 @@ import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.clusterfiles.OfflineDisks;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.config.sections.KeySection;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.pki.RootCredentials;
@@ -98,6 +99,9 @@ public final class DevCluster implements AutoCloseable {
         var _ = authority.issueIfAbsent(DevDirectory.OPERATOR, List.of());
         this.plan = new DevPlan(base, directory, ports, authority);
         this.config = plan.shared();
+        if (!Files.exists(directory.nodes())) { // Later, a missing key file is a lost one.
+            var _ = KeySection.open(this.config.ingest());
+        }
         this.report = report;
         this.startup = new StartupWatch(this.config.kafka().waitMax(), report);
         this.local = new LocalRoles(this.config, startup);

@@ -134,7 +134,7 @@ public final class SalvageCommand implements Callable<Integer> {
     private KeyRing keys() throws IOException {
         if (!Files.exists(keyFile)) { // Opening a missing key file would create a new one.
             throw new OperatorException(
-                    keyFile + " does not exist: expected the gateways' key file");
+                    keyFile + " does not exist: expected the cluster's key file");
         }
         try {
             return passphrase == null

@@ -456,8 +456,7 @@ public record CyxConfig(
             @Doc("time within which an upload must be committed; at most 7d") @Default("1d")
                     Duration lease,
             @Doc(
-                            "master key file, whose keys wrap the data keys; created on first use"
-                                    + " with mode 600")
+                            "master key file, whose keys wrap the data keys; init creates it, roles never do")
                     @Default("data/keys/master.key")
                     Path keyFile,
             @Doc(

@@ -247,8 +247,7 @@ public final class ProcessContext implements AutoCloseable {
     }
 
     /**
-     * Returns the cluster's keys. The key file is opened on first use and never created, so a role
-     * may start before the gateway that creates it.
+     * Returns the cluster's keys. The key file is opened on first use and never created.
      */
     public synchronized KeyRing keys(CyxConfig callerConfig) {
         if (keys == null) {

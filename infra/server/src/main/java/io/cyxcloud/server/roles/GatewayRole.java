@@ -83,7 +83,7 @@ final class GatewayRole {
                     open(
                             config,
                             RootCredentials.read(config.gateway().credentials()),
-                            KeySection.open(config.ingest()),
+                            KeySection.openExisting(config.ingest()),
                             context,
                             parts);
             S3Gateway listening = started.gateway();

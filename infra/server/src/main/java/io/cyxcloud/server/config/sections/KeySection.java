@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeySection {
     private KeySection() {}
 
-    /** Opens the key file, creating it if necessary. */
+    /** Opens the key file, creating it if necessary. Only for a cluster that has no data yet. */
     public static KeyRing open(CyxConfig.Ingest config) throws IOException {
         Path keyFile = config.keyFile().toAbsolutePath();
         DurableFiles.createParents(keyFile);
@@ -36,15 +36,15 @@ public final class KeySection {
     }
 
     /**
-     * Opens the gateways' key file. It never creates one, because the gateways would not have the
-     * new key.
+     * Opens the cluster's key file. It never creates one: a new key could not read the existing
+     * data, and the other processes could not read what it encrypts.
      */
     public static KeyRing openExisting(CyxConfig.Ingest config) throws IOException {
         if (!Files.exists(config.keyFile())) {
             throw new OperatorException(
                     config.keyFile()
-                            + " does not exist: expected the gateways' key file (--set"
-                            + " ingest.keyFile=FILE)");
+                            + " does not exist: expected the cluster's key file. Set ingest.keyFile, or"
+                            + " restore the file. For a new cluster, 'cyxcloud init' creates it");
         }
         return open(config);
     }

@@ -21,7 +21,7 @@ class KeySectionTest {
                 new ConfigLoader().flags(List.of("ingest.keyFile=" + file)).load().ingest();
         assertThatThrownBy(() -> KeySection.openExisting(config))
                 .isInstanceOf(OperatorException.class)
-                .hasMessageContaining("does not exist: expected the gateways' key file");
+                .hasMessageContaining("does not exist: expected the cluster's key file");
         assertThat(file).doesNotExist();
         assertThat(KeySection.open(config)).isNotNull();
         assertThat(KeySection.openExisting(config)).isNotNull();
