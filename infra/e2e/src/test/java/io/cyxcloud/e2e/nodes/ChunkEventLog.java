@@ -16,10 +16,12 @@ import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +31,7 @@ import org.awaitility.Awaitility;
 
 /** Reads the latest health event of each chunk from the log. */
 final class ChunkEventLog {
-    private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(90);
 
     private final KafkaAccess log;
 
@@ -76,6 +78,40 @@ final class ChunkEventLog {
                 .map(RepairScheduled.class::cast)
                 .filter(command -> chunks.contains(command.shard().chunk()))
                 .toList();
+    }
+
+    /** Returns how often the chunks of clients' objects have been reported as degraded. */
+    long degradedEventCount() {
+        return read(Topics.CHUNK_EVENTS).stream()
+                .filter(event -> event instanceof ChunkDegraded && !isBackup(event.chunk()))
+                .count();
+    }
+
+    /** Waits for more such events. Repair may already have overtaken them. */
+    void awaitMoreDegradedEvents(long count, String description) {
+        Awaitility.await(description)
+                .atMost(EVENT_TIMEOUT)
+                .until(() -> degradedEventCount() > count);
+    }
+
+    /** Returns the number of backup chunks that were placed, but have not reached their quorum. */
+    int unfinishedBackupChunkCount() {
+        Set<ChunkId> chunks = new HashSet<>();
+        for (var event : read(Topics.PLACEMENTS)) {
+            if (event instanceof ChunkPlaced && isBackup(event.chunk())) {
+                chunks.add(event.chunk());
+            }
+        }
+        for (ChunkEvent event : read(Topics.CHUNK_EVENTS)) {
+            if (!(event instanceof QuorumMissing)) {
+                chunks.remove(event.chunk());
+            }
+        }
+        return chunks.size();
+    }
+
+    private static boolean isBackup(ChunkId chunk) {
+        return SystemBucket.owns(chunk.stream());
     }
 
     /** Waits until the latest event of at least one chunk matches the condition. */

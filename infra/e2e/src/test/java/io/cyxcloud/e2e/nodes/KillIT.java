@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs each role in its own process and kills each with SIGKILL while clients write. Every write
+ * Runs each role in its own process and kills each with SIGKILL while clients write and checkpoints are taken. Every write
  * acknowledged with 200 must survive byte for byte, and no partial object may be listed. Nodes then
  * fail permanently; see {@link NodeLossScenario}.
  *
@@ -77,6 +77,9 @@ class KillIT {
                                 "dev.javaFlags=" + String.join(",", ShortLivedJvmFlags.FLAGS),
                                 "dev.restart=false",
                                 "dev.nodes=" + NODES,
+"log.checkpoints=true",
+"log.backupEvery=2s",
+"log.checkpointEvery=10s",
                                 // A kill may interrupt a shard push. Uncommitted data is deleted
                                 // after the lease; a committed chunk reports the missing shard
                                 // after the history window.

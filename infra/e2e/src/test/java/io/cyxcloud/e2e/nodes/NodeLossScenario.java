@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.e2e.support.VerifyRunner;
-import io.cyxcloud.events.chunk.ChunkEvent.ChunkDegraded;
 import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import java.nio.file.Path;
@@ -34,6 +34,9 @@ final class NodeLossScenario implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLossScenario.class);
     private static final Duration REPAIR_TIMEOUT = Duration.ofMinutes(5);
+
+    /** The beginning of a backup file's stream id in a finding. */
+    private static final String BACKUP_STREAM = " " + Long.toHexString(SystemBucket.STREAM_PREFIX);
 
     /** Nodes that fail together in each step, for totals of one, two and four. */
     private static final int[] DEATHS = {1, 1, 2};
@@ -69,12 +72,12 @@ final class NodeLossScenario implements AutoCloseable {
             if (remaining < stored.scheme().totalShards()) {
                 break;
             }
-            failNodes(nodes.subList(dead.size(), dead.size() + count), stored);
+            failNodes(nodes.subList(dead.size(), dead.size() + count));
         }
         assertThat(dead).as("more nodes than a chunk has shards").isNotEmpty();
     }
 
-    private void failNodes(List<String> victims, StorageClass stored) throws Exception {
+    private void failNodes(List<String> victims) throws Exception {
         AtomicBoolean finished = new AtomicBoolean();
         AtomicInteger reads = new AtomicInteger();
         CompletableFuture<?> reader =
@@ -86,17 +89,15 @@ final class NodeLossScenario implements AutoCloseable {
                         },
                         Thread::startVirtualThread);
         try {
+            long degraded = chunkEvents.degradedEventCount();
             for (String victim : victims) {
                 cluster.stopNode(victim);
             }
             dead.addAll(victims);
             long diedNs = System.nanoTime();
-            chunkEvents.awaitAny(
-                    chunkEvents.placed(stored.name()),
-                    "degraded chunks after losing " + victims,
-                    ChunkDegraded.class::isInstance);
+            chunkEvents.awaitMoreDegradedEvents(degraded, "degraded chunks after losing " + victims);
             awaitFullRedundancy(victims);
-            assertThat(differences()).as("status reports full redundancy").isEmpty();
+            assertAuditAgrees();
             LOG.info(
                     "{} failed: {} reads, fully redundant again after {} s",
                     victims,
@@ -107,7 +108,21 @@ final class NodeLossScenario implements AutoCloseable {
         }
         reader.join();
         readAll(reads);
-        assertThat(differences("--deep")).isEmpty();
+        assertAuditAgrees("--deep");
+    }
+
+    /** Clients' objects must agree at once. Backup files are written and deleted meanwhile. */
+    private void assertAuditAgrees(String... options) {
+        Awaitility.await("an audit without differences in the backup")
+                .atMost(REPAIR_TIMEOUT)
+                .pollInSameThread()
+                .until(() -> {
+                    List<String> found = differences(options);
+                    assertThat(found)
+                            .as("status reports full redundancy")
+                            .allMatch(line -> line.contains(BACKUP_STREAM));
+                    return found;
+                }, List::isEmpty);
     }
 
     private void awaitFullRedundancy(List<String> victims) throws Exception {
@@ -136,8 +151,11 @@ final class NodeLossScenario implements AutoCloseable {
         assertThat(dead).as("failed nodes").containsAll(nodes(report, "failed"));
         JsonNode redundancy = report.get("redundancy");
         assertThat(redundancy.get("lost").asInt()).as(report.toString()).isZero();
+        int incomplete = redundancy.get("chunks").asInt() - redundancy.get("fullyRedundant").asInt();
+        // A backup file whose writer was killed stays in flight for its lease of one hour.
         return nodes(report, "failed").size() == dead.size()
-                && redundancy.get("fullyRedundant").asInt() == redundancy.get("chunks").asInt();
+                && incomplete == redundancy.get("settling").asInt()
+                && incomplete <= chunkEvents.unfinishedBackupChunkCount();
     }
 
     private static List<String> nodes(JsonNode status, String health) {
