@@ -52,11 +52,17 @@
     <nullaway.version>0.14.3</nullaway.version>
     <!-- number of test JVMs per module -->
     <test.forks>1</test.forks>
+    <!-- Test JVMs are short-lived, so compilation is a large part of their CPU time. These are the launcher's limits for
+         inlining. A module without SIMD kernels or bulk encryption can turn off the optimizing compiler instead. -->
+    <test.jit>-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=8</test.jit>
     <!-- Failsafe ignores -DskipTests by itself -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
-    <!-- JUnit tag expression that selects the tests -->
-    <test.tags>!faults</test.tags>
+    <!-- JUnit tag expressions that select the tests. The profiles "faults" and "long" each change one part. -->
+    <test.kind>!faults</test.kind>
+    <test.length>!long</test.length>
+    <test.tags>(${test.kind}) &amp; (${test.length})</test.tags>
+    <test.long>false</test.long>
     <!-- The Vector API is an incubator module; Netty and RocksDB load native code. One Vert.x assertion is disabled: it fails
          when a thread outside the event loop writes to a connection that the client has just closed. The garbage collector matches the launcher's. -->
     <jvm.flags>--add-modules=jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true -da:io.vertx.core.net.impl.VertxConnection -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:SweeperThreshold=100 -XX:+UseTransparentHugePages</jvm.flags>
@@ -208,12 +214,12 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
-        <configuration><forkCount>${test.forks}</forkCount><argLine>${jvm.flags} -Xmx1g</argLine><trimStackTrace>false</trimStackTrace><groups>${test.tags}</groups></configuration>
+        <configuration><forkCount>${test.forks}</forkCount><argLine>${jvm.flags} ${test.jit} -Dtest.long=${test.long} -Xmx1g</argLine><trimStackTrace>false</trimStackTrace><groups>${test.tags}</groups></configuration>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
         <configuration>
-          <argLine>${jvm.flags} -Xmx1g -XX:MaxDirectMemorySize=2g</argLine><trimStackTrace>false</trimStackTrace>
+          <argLine>${jvm.flags} ${test.jit} -Dtest.long=${test.long} -Xmx1g -XX:MaxDirectMemorySize=2g</argLine><trimStackTrace>false</trimStackTrace>
           <groups>${test.tags}</groups>
         </configuration>
         <executions><execution><id>integration-tests</id><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
@@ -235,7 +241,12 @@
     <profile>
       <!-- Runs only the tests tagged "faults": fault suites, and tests that need root or system packages (see .ci/run). -->
       <id>faults</id>
-      <properties><test.tags>faults</test.tags></properties>
+      <properties><test.kind>faults</test.kind></properties>
+    </profile>
+    <profile>
+      <!-- Adds the tests tagged "long", and repeats randomised tests more often. Can be combined with "faults". -->
+      <id>long</id>
+      <properties><test.length>long | !long</test.length><test.long>true</test.long></properties>
     </profile>
     <profile>
       <!-- Reuses the classes of the previous build: `mvn verify && mvn verify -Pfaults,prebuilt`. -->

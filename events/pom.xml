@@ -6,6 +6,7 @@
   <artifactId>events</artifactId>
   <name>CyxCloud events</name>
   <description>Values, commands, events, Avro schemas, serdes, topic catalogue</description>
+  <properties><test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</test.jit></properties>
 
   <dependencies>
     <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId></dependency>

@@ -34,14 +34,39 @@
         <configuration>
           <!-- Child processes must use only their configuration file. One that inherits this variable finds no broker. -->
           <environmentVariables><CYXCLOUD_BROKER_PORT>0</CYXCLOUD_BROKER_PORT></environmentVariables>
-          <!-- Downloads other Kafka releases. -Dit.test runs it. -->
-          <excludes><exclude>**/ExternalKafkaIT.java</exclude><exclude>**/*$*</exclude></excludes>
         </configuration>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- Fault suites tagged "concurrent" mostly wait, so two JVMs run them. The others run first, one at a time. -->
+      <id>faults</id>
+      <properties><concurrent.forks>2</concurrent.forks></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>integration-tests</id>
+                <configuration><groups>${test.tags} &amp; !concurrent</groups></configuration>
+              </execution>
+              <execution>
+                <id>concurrent-tests</id>
+                <goals><goal>integration-test</goal><goal>verify</goal></goals>
+                <configuration>
+                  <groups>${test.tags} &amp; concurrent</groups>
+                  <forkCount>${concurrent.forks}</forkCount>
+                  <summaryFile>${project.build.directory}/failsafe-reports/concurrent-summary.xml</summaryFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Runs test clusters as containers of the image CYX_IMAGE, if a container engine is available. -->
       <id>containers</id>

@@ -35,6 +35,8 @@ import software.amazon.awssdk.services.s3.model.ObjectLockLegalHoldStatus;
  * with a foreign file, then completely. Needs root, to mount a tmpfs.
  */
 @Tag("faults")
+@Tag("long")
+@Tag("concurrent")
 final class FullFileSystemIT {
     private static final int SIZE = 4 << 20;
     private static final int MIB = 1 << 20;

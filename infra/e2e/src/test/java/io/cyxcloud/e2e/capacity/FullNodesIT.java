@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that reach their configured capacity, with all data in their open segments. */
 @Tag("faults")
+@Tag("concurrent")
 final class FullNodesIT {
     private static final int SIZE = 4 << 20;
 

@@ -57,6 +57,7 @@ import software.amazon.awssdk.services.s3.model.GetObjectRequest;
  * Tests packs while the background packer runs. The cases share one cluster, which the last stops.
  */
 @Tag("faults")
+@Tag("concurrent")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("NullAway.Init") // start() sets the fields

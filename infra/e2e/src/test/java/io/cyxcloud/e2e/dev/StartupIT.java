@@ -24,6 +24,7 @@ class StartupIT {
     @TempDir private Path directory;
 
     @Test
+    @Tag("long")
     void waitsForSlowBrokerAndSigtermAbortsStartup() throws IOException {
         try (DevProcess dev = start("kafka.waitMax=8s")) {
             ProcessHandle broker = dev.awaitBroker();
@@ -64,6 +65,7 @@ class StartupIT {
     }
 
     @Test
+    @Tag("long")
     void reportsBrokerStartFailureImmediately() throws IOException {
         Files.writeString(Files.createDirectory(directory.resolve("data")).resolve("broker"), "");
         try (DevProcess dev = start("kafka.waitMax=1h", "dev.restart=false")) {

@@ -6,7 +6,7 @@ import io.cyxcloud.e2e.support.ConditionalCounter;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
-import java.net.ServerSocket;
+import io.cyxcloud.testkit.cluster.TestPorts;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,6 +29,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * queries it over the network. Their data path uses QUIC.
  */
 @Tag("faults")
+@Tag("concurrent")
 class GatewaysIT {
     private static final int ROUNDS = 60;
     private static final int CONTENDERS = 64;
@@ -55,7 +56,7 @@ class GatewaysIT {
 
     @Test
     void writesAreVisibleThroughOtherGateway() throws Exception {
-        int port = freePort();
+        int port = TestPorts.next();
         try (AutoCloseable second = secondGateway(cluster, port);
                 TestBucketClient local = new TestBucketClient(cluster, "shared");
                 TestBucketClient remote =
@@ -143,11 +144,5 @@ class GatewaysIT {
                         .flags(List.of("gateway.port=" + port, "ingest.bytesInFlightMax=64MiB"))
                         .load(),
                 why -> {});
-    }
-
-    private static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 }

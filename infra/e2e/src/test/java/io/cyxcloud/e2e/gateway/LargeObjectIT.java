@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.server.process.ChildProcess;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.testkit.cluster.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ class LargeObjectIT {
 
     @Test
     void gibibytesPassThroughBoundedMemory(@TempDir Path directory) throws Exception {
-        int port = freePort();
+        int port = TestPorts.next();
         try (TestCluster cluster =
                         TestCluster.start(directory.resolve("data"), "dev.nodeCapacity=8GiB");
                 ChildProcess gateway = gateway(cluster, port, directory);
@@ -95,12 +95,6 @@ class LargeObjectIT {
                         List.of(RoleKind.GATEWAY.command(), "--config", config.toString()),
                         directory.resolve("gateway.log"),
                         directory.resolve("gateway.pid")));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     /** A cheap stream of bytes that differ from block to block. */

@@ -68,6 +68,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
  * Checks that a completed erasure cannot be undone with all of the cluster's disks and its keys.
  */
 @Tag("faults")
+@Tag("concurrent")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // start() sets the fields
 class ErasedDataIT {

@@ -53,6 +53,7 @@ import io.cyxcloud.server.backup.DirectoryBackupStore;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.testkit.TestAuthority;
 import io.cyxcloud.testkit.cluster.TestBroker;
+import io.cyxcloud.testkit.cluster.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -205,7 +206,7 @@ class ArchiveIT {
     private void assertServedByRole() throws Exception {
         TestAuthority authority =
                 new TestAuthority(Files.createDirectory(directory.resolve("pki")));
-        var endpoint = new QueryEndpoint("127.0.0.1", TestBroker.freePort());
+        var endpoint = new QueryEndpoint("127.0.0.1", TestPorts.next());
         var down = new QueryEndpoint("127.0.0.1", 1);
         TlsFiles projection = authority.issue("projection", "p");
         TlsFiles node = authority.issue("node", "n");

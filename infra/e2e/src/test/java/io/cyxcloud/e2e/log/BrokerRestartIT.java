@@ -38,6 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kills, stops and restarts the embedded broker, which runs as a child process. */
 @Tag("faults")
+@Tag("long")
+@Tag("concurrent")
 class BrokerRestartIT {
     @TempDir private static Path directory;
 

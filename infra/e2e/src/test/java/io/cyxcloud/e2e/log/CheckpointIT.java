@@ -59,6 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
  * wakes up a former leader. The retention is zero, so that only checkpoints limit the truncation.
  */
 @Tag("faults")
+@Tag("concurrent")
 @SuppressWarnings("NullAway.Init") // the test sets the fields
 class CheckpointIT {
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.e2e.support.DevProcess;
 import io.cyxcloud.e2e.support.Shell;
 import io.cyxcloud.server.broker.BrokerServer;
-import io.cyxcloud.testkit.cluster.TestBroker;
 import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.testkit.cluster.TestPorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -64,7 +64,7 @@ final class ExternalKafka implements AutoCloseable {
             """;
 
     private final Path directory;
-    private final int port = TestBroker.freePort();
+    private final int port = TestPorts.next();
     private final String classPath;
     private final Process broker;
 
@@ -85,7 +85,7 @@ final class ExternalKafka implements AutoCloseable {
                 Files.writeString(
                                 directory.resolve("server.properties"),
                                 SETTINGS.formatted(
-                                        TestBroker.freePort(),
+                                        TestPorts.next(),
                                         port,
                                         login("admin"),
                                         directory.resolve("data")))

@@ -12,10 +12,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs two clusters on one broker of an earlier Kafka release. It downloads the releases, so the
- * build runs it only when it is named: {@code mvn verify -Plong,faults -Dit.test=ExternalKafkaIT}.
+ * Runs two clusters on one broker of an earlier Kafka release. It downloads the releases, so it
+ * runs only with {@code -Pfaults,long}.
  */
 @Tag("faults")
+@Tag("long")
 class ExternalKafkaIT {
     private static final Map<String, Integer> SIZES =
             Map.of("inline", 100, "packed", 100_000, "streamed", 3 << 20);

@@ -41,6 +41,8 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /** A real cluster survives foreign records on every topic and a wrong clock, across a restart. */
 @Tag("faults")
+@Tag("long")
+@Tag("concurrent")
 class ForeignRecordsAndClockIT {
     private static final String BUCKET = "survivor";
     private static final int SIZE = 100_000;

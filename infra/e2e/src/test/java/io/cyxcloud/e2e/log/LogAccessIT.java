@@ -57,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tries every role against every topic of a real broker, and clients that have no role. */
 @Tag("faults")
+@Tag("concurrent")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 class LogAccessIT {

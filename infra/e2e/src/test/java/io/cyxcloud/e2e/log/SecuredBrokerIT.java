@@ -15,7 +15,7 @@ import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
-import io.cyxcloud.testkit.cluster.TestBroker;
+import io.cyxcloud.testkit.cluster.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests against an external Kafka broker that requires TLS and a password. */
 @Tag("faults")
+@Tag("concurrent")
 class SecuredBrokerIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String LOGIN =
@@ -47,7 +48,7 @@ class SecuredBrokerIT {
                         .issue(new PeerIdentity(PeerRole.OPERATOR, "broker"), List.of());
         KafkaAccess kafka =
                 new KafkaAccess(
-                        "127.0.0.1:" + TestBroker.freePort(),
+                        "127.0.0.1:" + TestPorts.next(),
                         Map.of(
                                 "security.protocol",
                                 "SASL_SSL",
@@ -107,7 +108,7 @@ class SecuredBrokerIT {
                 log.dirs=%6$s
                 """
                         .formatted(
-                                TestBroker.freePort(),
+                                TestPorts.next(),
                                 kafka.bootstrapServers(),
                                 LOGIN,
                                 keys,

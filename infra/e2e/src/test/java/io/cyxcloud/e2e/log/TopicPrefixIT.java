@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * too, and touches every kind of client, so it is the workload.
  */
 @Tag("faults")
+@Tag("long")
 class TopicPrefixIT {
     private static final String PREFIX = "team-a.";
     private static final List<String> INTERNAL =

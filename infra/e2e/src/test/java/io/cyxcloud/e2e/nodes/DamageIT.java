@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * traced.
  */
 @Tag("faults")
+@Tag("concurrent")
 class DamageIT {
     /** One chunk. */
     private static final int SIZE = 1 << 20;

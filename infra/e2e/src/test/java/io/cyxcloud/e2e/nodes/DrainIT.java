@@ -18,6 +18,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Drains a node with the CLI, powers it off, and checks that no redundancy is lost. */
 @Tag("faults")
+@Tag("concurrent")
 class DrainIT {
     private static final int ONE_CHUNK = 1 << 20;
     private static final int NINE_CHUNKS = 9_000_001;

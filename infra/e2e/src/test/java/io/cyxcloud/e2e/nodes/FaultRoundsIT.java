@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>Use {@code -Dseconds=1800} for a longer run and {@code -Dseed=N} to repeat the same rounds.
  */
 @Tag("faults")
+@Tag("long")
 class FaultRoundsIT {
     private static final Logger LOG = LoggerFactory.getLogger(FaultRoundsIT.class);
 

@@ -9,10 +9,10 @@ import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.testkit.cluster.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -43,7 +43,7 @@ final class JoinedNode implements AutoCloseable {
     JoinedNode(TestCluster cluster, Path data, String datacenter, String id) throws IOException {
         this.id = id;
         this.directory = data.resolve("joined").resolve(id);
-        int port = freePort();
+        int port = TestPorts.next();
         this.relay =
                 new PartitionableTcpProxy(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
@@ -132,12 +132,6 @@ final class JoinedNode implements AutoCloseable {
             throw new IllegalStateException(id + " is not running");
         }
         return process;
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     @Override

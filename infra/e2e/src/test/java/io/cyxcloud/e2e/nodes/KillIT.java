@@ -30,9 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs each role in its own process and kills each with SIGKILL while clients write and checkpoints are taken. Every write
- * acknowledged with 200 must survive byte for byte, and no partial object may be listed. Nodes then
- * fail permanently; see {@link NodeLossScenario}.
+ * Runs each role in its own process and kills each with SIGKILL while clients write and checkpoints
+ * are taken. Every write acknowledged with 200 must survive byte for byte, and no partial object
+ * may be listed. Nodes then fail permanently; see {@link NodeLossScenario}.
  *
  * <p>The default is seven nodes and class COMPACT, because each process costs seconds of CPU. Use
  * {@code -Dnodes=18} for class STANDARD. With {@code -Dprocesses=false}, nodes are stopped and
@@ -77,9 +77,9 @@ class KillIT {
                                 "dev.javaFlags=" + String.join(",", ShortLivedJvmFlags.FLAGS),
                                 "dev.restart=false",
                                 "dev.nodes=" + NODES,
-"log.checkpoints=true",
-"log.backupEvery=2s",
-"log.checkpointEvery=10s",
+                                "log.checkpoints=true",
+                                "log.backupEvery=2s",
+                                "log.checkpointEvery=10s",
                                 // A kill may interrupt a shard push. Uncommitted data is deleted
                                 // after the lease; a committed chunk reports the missing shard
                                 // after the history window.

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the three datacenters then fails; see {@link DatacenterLossScenario}.
  */
 @Tag("faults")
+@Tag("concurrent")
 class LocalClassIT {
     /** One chunk gives the repair agent too few latency samples to hedge any read. */
     private static final int ONE_CHUNK = 4_000_000;

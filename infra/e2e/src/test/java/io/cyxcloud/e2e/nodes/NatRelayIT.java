@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Joins a node from behind NAT. Needs root and the packages iproute2 and iptables. */
 @Tag("faults")
+@Tag("long")
 class NatRelayIT {
     @Test
     void nodeBehindNatJoinsThroughRelay(@TempDir Path directory) throws Exception {

@@ -28,6 +28,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * and that redundancy is restored. It is one test because each stage builds on the previous one.
  */
 @Tag("faults")
+@Tag("concurrent")
 class NodeLossIT {
     private static final int ONE_CHUNK = 1 << 20;
     private static final int NINE_CHUNKS = 9_000_001;

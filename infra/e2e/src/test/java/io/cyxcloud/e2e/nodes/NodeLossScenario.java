@@ -95,7 +95,8 @@ final class NodeLossScenario implements AutoCloseable {
             }
             dead.addAll(victims);
             long diedNs = System.nanoTime();
-            chunkEvents.awaitMoreDegradedEvents(degraded, "degraded chunks after losing " + victims);
+            chunkEvents.awaitMoreDegradedEvents(
+                    degraded, "degraded chunks after losing " + victims);
             awaitFullRedundancy(victims);
             assertAuditAgrees();
             LOG.info(
@@ -116,13 +117,15 @@ final class NodeLossScenario implements AutoCloseable {
         Awaitility.await("an audit without differences in the backup")
                 .atMost(REPAIR_TIMEOUT)
                 .pollInSameThread()
-                .until(() -> {
-                    List<String> found = differences(options);
-                    assertThat(found)
-                            .as("status reports full redundancy")
-                            .allMatch(line -> line.contains(BACKUP_STREAM));
-                    return found;
-                }, List::isEmpty);
+                .until(
+                        () -> {
+                            List<String> found = differences(options);
+                            assertThat(found)
+                                    .as("status reports full redundancy")
+                                    .allMatch(line -> line.contains(BACKUP_STREAM));
+                            return found;
+                        },
+                        List::isEmpty);
     }
 
     private void awaitFullRedundancy(List<String> victims) throws Exception {
@@ -151,7 +154,8 @@ final class NodeLossScenario implements AutoCloseable {
         assertThat(dead).as("failed nodes").containsAll(nodes(report, "failed"));
         JsonNode redundancy = report.get("redundancy");
         assertThat(redundancy.get("lost").asInt()).as(report.toString()).isZero();
-        int incomplete = redundancy.get("chunks").asInt() - redundancy.get("fullyRedundant").asInt();
+        int incomplete =
+                redundancy.get("chunks").asInt() - redundancy.get("fullyRedundant").asInt();
         // A backup file whose writer was killed stays in flight for its lease of one hour.
         return nodes(report, "failed").size() == dead.size()
                 && incomplete == redundancy.get("settling").asInt()

@@ -19,9 +19,9 @@ import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.testkit.cluster.TestPorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ final class UnreachableNode implements AutoCloseable {
         this.cluster = cluster;
         this.data = data;
         this.namespace = namespace;
-        this.relayEndpoint = new NodeEndpoint("127.0.0.1", freePort());
+        this.relayEndpoint = new NodeEndpoint("127.0.0.1", TestPorts.next());
         this.relay =
                 RoleKind.RELAY.start(
                         configFor(PeerRole.RELAY, "r1")
@@ -133,12 +133,6 @@ final class UnreachableNode implements AutoCloseable {
                 assertThat(objects.get("home/" + i))
                         .isEqualTo(TestBucketClient.content("home/" + i, SIZE));
             }
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
         }
     }
 

@@ -37,6 +37,7 @@ import picocli.CommandLine;
  * cluster, and yield all objects without it.
  */
 @Tag("faults")
+@Tag("concurrent")
 class DisasterIT {
     private static final Logger LOG = LoggerFactory.getLogger(DisasterIT.class);
     private static final int OBJECTS = 20;

@@ -48,6 +48,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests restores. Each test gets a new broker, as a restore requires. */
 @Tag("faults")
+@Tag("concurrent")
 class LogImportIT {
     private static final LogId LOG = new LogId(6, "old");
 

@@ -53,6 +53,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
  * alert, and recover with {@code cyxcloud log reconcile} (G4). The cases share one cluster.
  */
 @Tag("faults")
+@Tag("concurrent")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("NullAway.Init") // start() sets the fields
@@ -119,6 +120,7 @@ class LostTailIT {
 
     @Test
     @Order(2)
+    @Tag("long")
     void commandsLostUnderARunningClusterAreListedAndUndone() throws Exception {
         Map<Path, Long> before = files.sizes("cyx.object-commands", "cyx.identity-commands");
         run(0, "user", "create", "alice");
@@ -157,6 +159,7 @@ class LostTailIT {
 
     @Test
     @Order(3)
+    @Tag("long")
     void placementsThatOnlyTheChunkStoreHasAreRestored() throws Exception {
         Map<Path, Long> before = files.sizes("cyx.placements");
         long startedMs = System.currentTimeMillis();

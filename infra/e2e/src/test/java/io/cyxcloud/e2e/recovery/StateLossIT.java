@@ -39,6 +39,7 @@ import picocli.CommandLine;
  * the same listings and the same bytes.
  */
 @Tag("faults")
+@Tag("concurrent")
 class StateLossIT {
     @Test
     void stateStoresAreRebuiltFromTheLog(@TempDir Path directory) throws Exception {

@@ -58,6 +58,7 @@ import software.amazon.awssdk.services.s3.model.Part;
  * use S3. Those parts have no shards, so the test cannot share a cluster.
  */
 @Tag("faults")
+@Tag("concurrent")
 class ManyPartsIT {
     private static final String BUCKET = "many-parts";
     private static final String KEY = "many";

@@ -25,7 +25,10 @@ public final class ReplicaSizes {
      * @throws LogUnavailableException if the brokers cannot be listed
      */
     public static Map<TopicPartitionReplica, Long> read(
-            Admin admin, IntPredicate brokerIds, DescribeLogDirsOptions options, Consumer<LogUnavailableException> onBrokerFailure)
+            Admin admin,
+            IntPredicate brokerIds,
+            DescribeLogDirsOptions options,
+            Consumer<LogUnavailableException> onBrokerFailure)
             throws InterruptedException {
         List<Integer> brokers =
                 AdminFutures.get(admin.describeCluster().nodes()).stream()
@@ -40,7 +43,9 @@ public final class ReplicaSizes {
                         TopicPartition partition = replica.getKey();
                         sizes.merge(
                                 new TopicPartitionReplica(
-                                        partition.topic(), partition.partition(), response.getKey()),
+                                        partition.topic(),
+                                        partition.partition(),
+                                        response.getKey()),
                                 replica.getValue().size(),
                                 Long::sum);
                     }

@@ -150,7 +150,10 @@ final class TruncatedTopics {
                         new DescribeLogDirsOptions().timeoutMs(SIZES_TIMEOUT_MS),
                         e -> LOG.debug("A broker did not report the sizes of its partitions", e))
                 .forEach((replica, sizeBytes) ->
-                        sizes.merge(new TopicPartition(replica.topic(), replica.partition()), sizeBytes, Math::max));
+                        sizes.merge(
+                                new TopicPartition(replica.topic(), replica.partition()),
+                                sizeBytes,
+                                Math::max));
         sizes.keySet().removeIf(partition -> !partitions.containsKey(partition.topic()));
         return sizes.isEmpty() ? estimatedSizes() : sizes;
     }

@@ -455,8 +455,7 @@ public record CyxConfig(
                     int cores,
             @Doc("time within which an upload must be committed; at most 7d") @Default("1d")
                     Duration lease,
-            @Doc(
-                            "master key file, whose keys wrap the data keys; init creates it, roles never do")
+            @Doc("master key file, whose keys wrap the data keys; init creates it, roles never do")
                     @Default("data/keys/master.key")
                     Path keyFile,
             @Doc(

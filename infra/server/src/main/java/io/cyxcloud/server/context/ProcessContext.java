@@ -246,9 +246,7 @@ public final class ProcessContext implements AutoCloseable {
         return CommandLog.of(foregroundLog());
     }
 
-    /**
-     * Returns the cluster's keys. The key file is opened on first use and never created.
-     */
+    /** Returns the cluster's keys. The key file is opened on first use and never created. */
     public synchronized KeyRing keys(CyxConfig callerConfig) {
         if (keys == null) {
             keys = KeySection.openOnFirstUse(callerConfig.ingest());

@@ -13,6 +13,7 @@ import io.cyxcloud.shardstore.engine.log.RecordHeader;
 import io.cyxcloud.shardstore.engine.log.SegmentScan;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.testkit.Repetitions;
 import io.cyxcloud.testkit.Seeds;
 import io.netty.util.ResourceLeakDetector;
 import java.io.IOException;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * bit flips. Use {@code -Dseed=N} to replay one seed and {@code -Dseeds=N -Dseconds=S} to run more.
  */
 final class StoreModelTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 3000);
+    private static final int SEEDS = Repetitions.of("seeds", 600, 3_000);
     private static final int STEPS = 120;
     private static final int UPLOADS_MAX = 4;
     private static final int WORKERS = Math.min(4, Runtime.getRuntime().availableProcessors());

@@ -17,6 +17,7 @@ import io.cyxcloud.shardstore.protocol.PeerCredentials;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
+import io.cyxcloud.testkit.Repetitions;
 import io.cyxcloud.testkit.Seeds;
 import io.cyxcloud.testkit.TestAuthority;
 import io.netty.buffer.ByteBuf;
@@ -297,7 +298,7 @@ class ServerConnectionTest {
         SplittableRandom random = new SplittableRandom(Seeds.next());
 
         channel.finishAndReleaseAll();
-        for (int i = 0; i < Integer.getInteger("cases", 3_000); i++) {
+        for (int i = 0; i < Repetitions.of("cases", 1_000, 3_000); i++) {
             channel = connection(LONG_TIMEOUT_MS);
             channel.pipeline().addFirst(new FrameDecoder(), new FrameEncoder());
             ByteBuf wire = session(random);

@@ -11,8 +11,6 @@ import io.cyxcloud.server.process.ChildProcess;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -40,8 +38,8 @@ public final class TestBroker implements AutoCloseable {
     public static TestBroker start(Path directory) throws Exception {
         ConfigLoader settings =
                 new ConfigLoader()
-                        .set("broker.port", String.valueOf(freePort()), "test")
-                        .set("broker.controllerPort", String.valueOf(freePort()), "test")
+                        .set("broker.port", String.valueOf(TestPorts.next()), "test")
+                        .set("broker.controllerPort", String.valueOf(TestPorts.next()), "test")
                         .set("broker.dataDir", directory.resolve("broker").toString(), "test")
                         .set("kafka.replicationFactor", "1", "test");
         settings.set(
@@ -135,11 +133,5 @@ public final class TestBroker implements AutoCloseable {
                         List.of("broker", "--config", file.toString()),
                         directory.resolve("broker.log"),
                         directory.resolve("broker.pid")));
-    }
-
-    public static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -3,6 +3,7 @@ package io.cyxcloud.testkit.cluster;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cyxcloud.cli.dev.DevCluster;
+import io.cyxcloud.cli.dev.DevPorts;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.server.broker.BrokerLink;
@@ -44,6 +45,10 @@ public final class TestCluster implements AutoCloseable {
      */
     private static final SdkEventLoopGroup CLIENT_LOOPS = SdkEventLoopGroup.builder().build();
 
+    private static final List<String> PORT_KEYS =
+            List.of("gateway.port", "broker.port", "broker.controllerPort", "placement.port");
+    private static final int NODE_PORT_COUNT = 20;
+
     private final Path directory;
     private final DevCluster cluster;
     private final @Nullable GenericContainer<?> container;
@@ -80,6 +85,12 @@ public final class TestCluster implements AutoCloseable {
                                 "log.checkpoints=false",
                                 "ingest.packEvery=2s",
                                 "ingest.bytesInFlightMax=64MiB"));
+        if (DevPorts.read(directory).isEmpty()) { // A restart uses the saved ports.
+            for (String key : PORT_KEYS) {
+                flags.add(key + "=" + TestPorts.next());
+            }
+            flags.add("dev.nodePort=" + TestPorts.next(NODE_PORT_COUNT));
+        }
         flags.addAll(List.of(settings));
         DevCluster cluster = DevCluster.prepare(new ConfigLoader().flags(flags), LOG::warn);
         if (DevContainer.isEnabled()) {
