@@ -15,6 +15,7 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.events.value.SpreadLimits;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.api.ChunkDirectory;
@@ -96,6 +97,8 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     private final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
     private final Random random;
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
+
+    volatile int perHostMax = 1;
 
     /** Simulates only the event log and the directory, for use with real nodes. */
     SimulatedCluster(List<NodeInfo> nodes, Random random) {
@@ -309,7 +312,12 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
             order.add(node(node.id()).orElseThrow());
         }
         int total = storageClass.scheme().totalShards();
-        return new ChunkTarget(7, order.subList(0, total), order.subList(total, order.size()));
+        Set<String> datacenters = new HashSet<>();
+        order.forEach(node -> datacenters.add(node.location().datacenter()));
+        var limits =
+                new SpreadLimits(storageClass.perDatacenterMax(datacenters), total, perHostMax);
+        return new ChunkTarget(
+                7, order.subList(0, total), order.subList(total, order.size()), limits);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.cyxcloud.events.node;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.NodeId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commands of {@code cyx.membership-commands}: admin commands, drain progress from chunk
@@ -76,6 +77,15 @@ public sealed interface MembershipCommand {
 
     /** Removes an offline or failed node that will not return. */
     record RemoveNode(CommandId commandId, NodeId node, long atMs) implements AdminCommand {}
+
+    /**
+     * Declares a node's data lost, whatever its state, so that repair starts at once. The node is
+     * removed now or, if its successor is not a member yet, in the step in which that joins.
+     *
+     * @param successor the node that takes its place; null if there is none
+     */
+    record RetireNode(CommandId commandId, NodeId node, @Nullable NodeId successor, long atMs)
+            implements AdminCommand {}
 
     /** An admin command that applies to the whole cluster. */
     sealed interface ForCluster extends AdminCommand {

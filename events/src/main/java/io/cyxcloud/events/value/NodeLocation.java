@@ -1,12 +1,21 @@
 package io.cyxcloud.events.value;
 
 /**
- * The physical location of a node. Failures are assumed to be correlated within a rack and within a
- * datacenter.
+ * The physical location of a node. Failures are assumed to be correlated within a host, within a
+ * rack and within a datacenter.
+ *
+ * @param host name of the machine; empty if the node is its own host
+ * @param fileSystem name of a file system that the node shares with other nodes of the same host
+ *     name, whose capacity is counted once; empty if it shares none
  */
-public record NodeLocation(String datacenter, String rack) {
+public record NodeLocation(String datacenter, String rack, String host, String fileSystem) {
+    /** Creates the location of a node that is its own host. */
+    public NodeLocation(String datacenter, String rack) {
+        this(datacenter, rack, "", "");
+    }
+
     @Override
     public String toString() {
-        return datacenter + "/" + rack;
+        return datacenter + "/" + rack + (host.isEmpty() ? "" : "/" + host);
     }
 }

@@ -60,6 +60,18 @@ public record RedundancyScheme(
         this(dataShards, parityShards, writeQuorum, repairThreshold, 0);
     }
 
+    /**
+     * Returns Reed-Solomon with the lowest write quorum. Repair starts without a grace period once
+     * half of the parity is gone.
+     */
+    public static RedundancyScheme reedSolomon(int dataShards, int parityShards) {
+        return new RedundancyScheme(
+                dataShards,
+                parityShards,
+                dataShards + Math.min(1, parityShards),
+                dataShards + Math.ceilDiv(parityShards, 2));
+    }
+
     private static CodeFamily family(int dataShards, int parityShards, int localGroups) {
         return localGroups == 0
                 ? new ReedSolomonFamily(dataShards, parityShards)

@@ -4,7 +4,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * A named redundancy scheme with placement constraints.
+ * A named redundancy scheme with placement constraints. The scheme of STANDARD depends on the
+ * cluster: writers replace {@link #STANDARD} with the variant that fits the current members.
  *
  * @param name S3 storage class name, such as {@code STANDARD}
  * @param perDatacenterMaxWide maximum shards per datacenter with at least {@code datacentersWide}
@@ -80,7 +81,28 @@ public record StorageClass(
                 .filter(known -> known.name.equals(name))
                 .findFirst()
                 .orElseGet(() -> new StorageClass(name, scheme, total, total, 1))
+                .withScheme(scheme)
                 .within(datacenters);
+    }
+
+    /**
+     * Returns this class with the given scheme. The fixed per-datacenter limits apply only to the
+     * class's own scheme.
+     */
+    public StorageClass withScheme(RedundancyScheme other) {
+        if (other.equals(scheme)) {
+            return this;
+        }
+        if (isStandard() && other.equals(STANDARD.scheme)) {
+            return STANDARD.within(datacenters);
+        }
+        int total = other.totalShards();
+        return new StorageClass(name, other, total, total, 1).within(datacenters);
+    }
+
+    /** Returns whether this is STANDARD, with any scheme and in any region. */
+    public boolean isStandard() {
+        return name.equals(STANDARD.name);
     }
 
     /**

@@ -12,7 +12,15 @@ import java.util.Optional;
 /** Chooses nodes for new chunks and locates existing ones. Thread-safe; calls may block. */
 public interface ChunkDirectory {
     /**
-     * Chooses the nodes for a new chunk.
+     * Returns the class with the scheme that a new stream must use for all its chunks. Does not
+     * block.
+     */
+    default StorageClass fit(StorageClass storageClass) {
+        return storageClass;
+    }
+
+    /**
+     * Chooses the nodes for a new chunk, for exactly the given class's scheme.
      *
      * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_NODES} if the cluster lacks k
      *     + m distinct nodes within the storage class's limits

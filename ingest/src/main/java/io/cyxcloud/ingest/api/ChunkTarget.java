@@ -1,6 +1,9 @@
 package io.cyxcloud.ingest.api;
 
+import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.SpreadLimits;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -11,11 +14,18 @@ import java.util.List;
  *     shards
  * @param alternates fallback nodes, in placement order, for shards that their primary node does not
  *     accept
+ * @param limits the limits that the nodes satisfy. A redirect never exceeds the limit of a host
  */
-public record ChunkTarget(long mapEpoch, List<NodeInfo> nodes, List<NodeInfo> alternates) {
+public record ChunkTarget(
+        long mapEpoch, List<NodeInfo> nodes, List<NodeInfo> alternates, SpreadLimits limits) {
     public ChunkTarget {
         nodes = List.copyOf(nodes);
         alternates = List.copyOf(alternates);
+    }
+
+    /** Creates a target whose shards may be redirected to any alternate. */
+    public ChunkTarget(long mapEpoch, List<NodeInfo> nodes, List<NodeInfo> alternates) {
+        this(mapEpoch, nodes, alternates, SpreadLimits.NONE);
     }
 
     /** Returns the number of primary nodes that are full. */
@@ -23,17 +33,17 @@ public record ChunkTarget(long mapEpoch, List<NodeInfo> nodes, List<NodeInfo> al
         return (int) nodes.stream().filter(NodeInfo::full).count();
     }
 
-    /**
-     * Returns how many shards can be stored if each accepting node, including alternates, stores
-     * one.
-     */
+    /** Returns how many shards the accepting nodes, including alternates, can store. */
     public int usableCount() {
-        return (int)
-                Math.min(
-                        nodes.size(),
-                        nodes.stream().filter(node -> node.health().acceptsShards()).count()
-                                + alternates.stream()
-                                        .filter(node -> node.health().acceptsShards())
-                                        .count());
+        List<NodeInfo> usable = new ArrayList<>(nodes);
+        usable.removeIf(node -> !node.health().acceptsShards());
+        for (int i = 0; i < alternates.size() && usable.size() < nodes.size(); i++) {
+            NodeInfo node = alternates.get(i);
+            if (node.health().acceptsShards()
+                    && FailureDomain.HOST.countWith(node, usable) < limits.host()) {
+                usable.add(node);
+            }
+        }
+        return usable.size();
     }
 }

@@ -15,7 +15,8 @@ public interface StreamWriter {
     /**
      * Splits a body into chunks, then encrypts, encodes and pushes them. Returns when every chunk
      * is durable on its write quorum and its placement is in the event log. The remaining shards
-     * are pushed in the background.
+     * are pushed in the background. All chunks use the scheme that {@link ChunkDirectory#fit}
+     * returns at the start.
      *
      * @param lengthBytes the expected body length, or {@link #UNKNOWN_LENGTH}
      * @throws io.cyxcloud.ingest.error.IngestException {@code TOO_FEW_NODES} (before the body is

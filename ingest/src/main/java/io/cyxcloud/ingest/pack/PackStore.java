@@ -91,7 +91,7 @@ public final class PackStore {
                     new PackShape(
                             storageClass.name(),
                             storageClass.datacenters(),
-                            storageClass.scheme(),
+                            chunk.scheme(),
                             stored.lengthBytes(),
                             labels.size());
             return bodies(pack, labels, shape, stored.leaseEndMs());

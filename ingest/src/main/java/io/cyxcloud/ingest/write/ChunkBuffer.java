@@ -44,6 +44,11 @@ public final class ChunkBuffer implements AutoCloseable {
         this.parts = parts;
     }
 
+    /** Returns the scheme with which the chunk is stored. */
+    public RedundancyScheme scheme() {
+        return storageClass.scheme();
+    }
+
     /**
      * Returns the direct buffer to append to. Its writer index is the offset in the chunk. The
      * caller must not release it, or use it after {@link #store} or {@link #close}.

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores one chunk. The writer's thread encodes and hashes each stripe and sends its cells to the
  * nodes. With the last stripe it appends the placement. Cells that are outstanding when the quorum
- * is reached continue in the background.
+ * is reached, including the {@link HostQuorum}, continue in the background.
  *
  * <p>The second stripe is sent only when every node has consumed the first. Until then, a shard
  * whose node fails or stalls is redirected to an alternate node. Later it is lost, and reported for
@@ -157,7 +157,17 @@ final class ChunkPush {
         synchronized (this) {
             try {
                 while (!isDone()) {
-                    wait();
+                    if (!hasWriteQuorum()) {
+                        wait();
+                    } else {
+                        wait(NodeBacklog.TICK_MS);
+                        for (ShardPush push : pushes) {
+                            if (push != null && !push.stored && !isDone()) {
+                                push.backlog.tick();
+                            }
+                        }
+                        checkDurable();
+                    }
                 }
             } catch (InterruptedException e) {
                 throw interrupted();
@@ -292,6 +302,7 @@ final class ChunkPush {
         if (!isCurrent(push)) {
             NEW_THREAD.execute(push::abort);
         } else if (sent.hashes != null) {
+            push.stored = true;
             storedCount++;
             checkDurable();
         } else if (awaitedCount > 0 && haveConsumed(awaitedCount)) {
@@ -364,13 +375,14 @@ final class ChunkPush {
         NodeInfo node = null;
         if (push.consumedCount == 0 && failure == null) {
             if (alternates == null) {
-                alternates = new AlternateNodes(target, storageClass);
+                alternates = new AlternateNodes(target);
             }
             node = alternates.take(pushes, parts);
         }
         if (node == null) {
             liveCount--;
             checkLiveCount();
+            checkDurable();
             notifyAll();
             return null;
         }
@@ -403,10 +415,14 @@ final class ChunkPush {
     }
 
     private void checkDurable() {
-        if (!isDone() && logged && storedCount >= quorum) {
-            durable = true;
+        if (!isDone() && hasWriteQuorum()) {
+            durable = !HostQuorum.isPending(pushes, storageClass.scheme(), parts.directory());
             notifyAll();
         }
+    }
+
+    private boolean hasWriteQuorum() {
+        return logged && storedCount >= quorum;
     }
 
     private void checkLiveCount() {

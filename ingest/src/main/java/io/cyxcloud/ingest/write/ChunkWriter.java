@@ -23,12 +23,13 @@ public final class ChunkWriter {
      * @param lengthBytesMax the most bytes that will be stored, including the tail
      * @throws io.cyxcloud.ingest.error.IngestException {@code OVERLOADED}
      */
-    public ChunkBuffer allocate(StorageClass storageClass, int lengthBytesMax)
+    public ChunkBuffer allocate(StorageClass requested, int lengthBytesMax)
             throws InterruptedIOException {
         if (lengthBytesMax < 1 || lengthBytesMax > LENGTH_BYTES_MAX) {
             throw new IllegalArgumentException(
                     "chunk of " + lengthBytesMax + " bytes: expected 1.." + LENGTH_BYTES_MAX);
         }
+        StorageClass storageClass = parts.directory().fit(requested);
         Stripe stripe = Stripe.acquire(parts.workspace(), storageClass.scheme(), lengthBytesMax);
         return new ChunkBuffer(storageClass, stripe, lengthBytesMax, parts);
     }

@@ -91,8 +91,9 @@ public final class PipelinedWriter implements StreamWriter {
 
     @Override
     public StreamManifest write(
-            StreamId stream, StorageClass storageClass, BodySource body, long lengthBytes)
+            StreamId stream, StorageClass requested, BodySource body, long lengthBytes)
             throws IOException {
+        StorageClass storageClass = parts.directory().fit(requested);
         ChunkTarget target = parts.directory().choose(new ChunkId(stream, 0), storageClass);
         requireQuorum(target, storageClass);
         long startMs = System.currentTimeMillis();
@@ -127,7 +128,8 @@ public final class PipelinedWriter implements StreamWriter {
     }
 
     @Override
-    public void requireWritable(StorageClass storageClass) {
+    public void requireWritable(StorageClass requested) {
+        StorageClass storageClass = parts.directory().fit(requested);
         ChunkId any = new ChunkId(new StreamId(UUID.randomUUID()), 0);
         requireQuorum(parts.directory().choose(any, storageClass), storageClass);
     }

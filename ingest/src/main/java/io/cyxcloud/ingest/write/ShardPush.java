@@ -27,6 +27,9 @@ final class ShardPush {
 
     int consumedCount;
 
+    /** Whether the shard is durable and counts toward the quorum. Guarded by the ChunkPush. */
+    boolean stored;
+
     private final ShardTransport transport;
     private final int shardBytesMax;
     private @Nullable ShardUpload upload;

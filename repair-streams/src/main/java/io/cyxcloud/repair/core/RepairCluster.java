@@ -5,24 +5,29 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.SpreadLimits;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.selection.core.Placement;
 import io.cyxcloud.placement.selection.core.PlacementChoice.Chosen;
 import io.cyxcloud.placement.selection.core.PlacementChoice.TooFewNodes;
+import io.cyxcloud.placement.selection.core.SpreadRules;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** A view of one cluster map epoch for repair decisions. Immutable. */
+/** A view of one cluster map epoch for repair decisions. Thread-safe. */
 public final class RepairCluster {
     private final long epoch;
     private final Map<NodeId, NodeInfo> nodes = new HashMap<>();
     private final Placement placement;
-    private final Set<String> datacenters;
+    private final ClusterMap map;
+
+    /** Bounded by the number of classes, schemes and regions. */
+    private final Map<StorageClass, SpreadLimits> limits = new ConcurrentHashMap<>();
+
     private final boolean rebalancePaused;
 
     private RepairCluster(ClusterMap map) {
@@ -30,12 +35,7 @@ public final class RepairCluster {
         map.nodes().forEach(node -> nodes.put(node.id(), node));
         placement = Placement.over(map);
         rebalancePaused = map.rebalancePaused();
-        datacenters =
-                map.nodes().stream()
-                        .filter(node -> node.health() != NodeHealth.OFFLINE)
-                        .filter(node -> !node.isDraining())
-                        .map(node -> node.location().datacenter())
-                        .collect(Collectors.toSet());
+        this.map = map;
     }
 
     public static RepairCluster over(ClusterMap map) {
@@ -67,11 +67,11 @@ public final class RepairCluster {
     }
 
     /**
-     * Returns how many shards of a chunk one datacenter may hold. Counts every datacenter with a
-     * member that is neither draining nor offline, reachable or not.
+     * Returns how many shards of a chunk each failure domain may hold. Counts every member that is
+     * neither draining nor offline, reachable or not.
      */
-    public int perDatacenterMax(StorageClass rules) {
-        return rules.perDatacenterMax(datacenters);
+    public SpreadLimits limits(StorageClass rules) {
+        return limits.computeIfAbsent(rules, _ -> SpreadRules.limits(map, rules));
     }
 
     /**

@@ -5,13 +5,13 @@ import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.StorageClass;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the target nodes for the shards of one chunk. It prefers the replacement that an operator
  * named for the shard's node, then the original node if it is alive and writable, then placement's
- * choice. It never puts two shards on one node, exceeds the storage class's datacenter limit, or
- * leaves the chunk's region. Racks with fewer shards of the chunk come first.
+ * choice. It never puts two shards on one node, exceeds a failure domain's limit, or leaves the
+ * chunk's region. Racks and then hosts with fewer shards of the chunk come first.
  *
  * <p>Each shard index is counted on one of its copies. A node with only a spare copy, such as one
  * that returned after its shard was rebuilt, is used when no other node is eligible. A node whose
@@ -43,8 +43,10 @@ final class RepairTargets {
     private final Set<NodeId> occupied = new HashSet<>();
     private final Set<NodeId> spare = new HashSet<>();
     private final Set<NodeId> excluded = new HashSet<>();
-    private final Map<String, Integer> countByDatacenter = new HashMap<>();
-    private final Map<String, Integer> countByRack = new HashMap<>();
+
+    /** One entry per counted shard. A node with the only copies of two shards appears twice. */
+    private final List<NodeInfo> counted = new ArrayList<>();
+
     private @Nullable List<NodeInfo> preferred;
 
     /**
@@ -64,17 +66,17 @@ final class RepairTargets {
         this.survey = survey;
         this.cluster = cluster;
         this.rules = survey.placementRules();
-        List<ShardHolder> counted = new ArrayList<>();
+        List<ShardHolder> staying = new ArrayList<>();
         for (ShardHolder holder : survey.holders()) {
             boolean isMoving = isMove && isStored(holder) && requested.contains(holder.index());
             if (isMoving || holder.retired()) {
                 excluded.add(holder.node());
             }
             if (!isMoving) {
-                counted.add(holder);
+                staying.add(holder);
             }
         }
-        Map<Integer, List<NodeInfo>> copies = copies(counted, Set.copyOf(requested));
+        Map<Integer, List<NodeInfo>> copies = copies(staying, Set.copyOf(requested));
         // Count shards with a single copy first, because they leave no choice.
         copies.values().stream().filter(nodes -> nodes.size() == 1).forEach(this::count);
         copies.values().stream().filter(nodes -> nodes.size() > 1).forEach(this::count);
@@ -115,14 +117,17 @@ final class RepairTargets {
     }
 
     /**
-     * Counts an index on one of its nodes, preferring an unoccupied node in the emptiest
-     * datacenter.
+     * Counts an index on one of its nodes, preferring an unoccupied node in the emptiest datacenter
+     * and host.
      */
     private void count(List<NodeInfo> nodes) {
         nodes.stream()
                 .min(
                         Comparator.comparing((NodeInfo node) -> occupied.contains(node.id()))
-                                .thenComparingInt(this::shardsInDatacenter))
+                                .thenComparingInt(
+                                        node -> FailureDomain.DATACENTER.countWith(node, counted))
+                                .thenComparingInt(
+                                        node -> FailureDomain.HOST.countWith(node, counted)))
                 .ifPresent(this::occupy);
     }
 
@@ -200,9 +205,13 @@ final class RepairTargets {
     }
 
     private Optional<NodeInfo> elsewhere(Predicate<NodeInfo> free) {
+        Comparator<NodeInfo> emptiest =
+                Comparator.comparingInt(
+                                (NodeInfo node) -> FailureDomain.RACK.countWith(node, counted))
+                        .thenComparingInt(node -> FailureDomain.HOST.countWith(node, counted));
         return preferred().stream()
                 .filter(free)
-                .reduce((best, node) -> shardsInRack(node) < shardsInRack(best) ? node : best);
+                .reduce((best, node) -> emptiest.compare(node, best) < 0 ? node : best);
     }
 
     private List<NodeInfo> preferred() {
@@ -227,21 +236,11 @@ final class RepairTargets {
                 && !occupied.contains(node.id())
                 && !excluded.contains(node.id())
                 && rules.allows(node.location().datacenter())
-                && shardsInDatacenter(node) < cluster.perDatacenterMax(rules);
+                && cluster.limits(rules).admits(node, counted);
     }
 
-    private int shardsInDatacenter(NodeInfo node) {
-        return countByDatacenter.getOrDefault(node.location().datacenter(), 0);
-    }
-
-    private int shardsInRack(NodeInfo node) {
-        return countByRack.getOrDefault(node.location().toString(), 0);
-    }
-
-    /** Counts one shard on the node. A node with the only copies of two shards is counted twice. */
     private void occupy(NodeInfo node) {
         occupied.add(node.id());
-        countByDatacenter.merge(node.location().datacenter(), 1, Integer::sum);
-        countByRack.merge(node.location().toString(), 1, Integer::sum);
+        counted.add(node);
     }
 }

@@ -227,7 +227,7 @@ final class RebalanceScenarioRunner {
         }
         List<String> roundRobin = new ArrayList<>();
         Map<String, Integer> count = new HashMap<>();
-        int limit = cluster().perDatacenterMax(rules);
+        int limit = cluster().limits(rules).datacenter();
         for (int number = 1; roundRobin.size() < rules.scheme().totalShards(); number++) {
             assertThat(number).as("capacity for all shards").isLessThan(100);
             for (NodeId id : nodes.keySet()) {
@@ -298,7 +298,7 @@ final class RebalanceScenarioRunner {
                 .as("others in the datacenter of %s", move)
                 .filteredOn(shard -> shard.index() != move.index())
                 .filteredOn(shard -> node(shard.node()).location().datacenter().equals(datacenter))
-                .hasSizeLessThan(cluster().perDatacenterMax(rules));
+                .hasSizeLessThan(cluster().limits(rules).datacenter());
     }
 
     private void done() {

@@ -235,7 +235,7 @@ final class RepairScenarioRunner {
         if (chunk.shape() == null) {
             List<String> roundRobin = new ArrayList<>();
             Map<String, Integer> used = new HashMap<>();
-            int limit = cluster().perDatacenterMax(rules);
+            int limit = cluster().limits(rules).datacenter();
             for (int number = 1; roundRobin.size() < rules.scheme().totalShards(); number++) {
                 assertThat(number).as("capacity for all shards").isLessThan(100);
                 for (NodeId id : nodes.keySet()) {
@@ -473,7 +473,7 @@ final class RepairScenarioRunner {
      */
     private void assertPlacementRules(RepairScheduled command) {
         Map<Integer, Set<NodeId>> copies = copies();
-        int limit = cluster().perDatacenterMax(rules);
+        int limit = cluster().limits(rules).datacenter();
         for (ShardTarget target : command.targets()) {
             NodeInfo node = requireNonNull(nodes.get(target.node()));
             assertThat(node.health().acceptsShards()).as("%s", target).isTrue();

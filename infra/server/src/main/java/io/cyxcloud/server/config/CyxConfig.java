@@ -164,6 +164,16 @@ public record CyxConfig(
                     String id,
             @Doc("datacenter of this node") @Default("dc1") String datacenter,
             @Doc("rack of this node") @Default("r1") String rack,
+            @Doc(
+                            "name of this node's machine. Nodes with the same name are expected to"
+                                    + " fail together; empty: the node is its own host")
+                    @Default("")
+                    String hostName,
+            @Doc(
+                            "name of a file system that this node shares with other nodes of its"
+                                    + " host, so that its capacity is counted once; empty: not shared")
+                    @Default("")
+                    String fileSystem,
             @Doc("address to listen on and advertise to the cluster") @Default("127.0.0.1")
                     String host,
             @Doc("port of the shard protocol") @Default("7101") @Range(min = 1, max = 65_535)

@@ -43,7 +43,8 @@ final class NodeRole {
         StorageNodeConfig nodeConfig =
                 new StorageNodeConfig(
                         new NodeId(node.id()),
-                        new NodeLocation(node.datacenter(), node.rack()),
+                        new NodeLocation(
+                                node.datacenter(), node.rack(), node.hostName(), node.fileSystem()),
                         new NodeEndpoint(node.host(), node.port()),
                         relays(node),
                         directories,

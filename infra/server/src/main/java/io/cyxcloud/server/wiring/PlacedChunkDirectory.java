@@ -43,11 +43,16 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
     }
 
     @Override
+    public StorageClass fit(StorageClass storageClass) {
+        return cluster.fit(storageClass);
+    }
+
+    @Override
     public ChunkTarget choose(ChunkId chunk, StorageClass storageClass) {
         admission.run();
         return switch (cluster.choose(chunk, storageClass)) {
-            case PlacementChoice.Chosen(long epoch, var nodes, var alternates) ->
-                    new ChunkTarget(epoch, nodes, alternates);
+            case PlacementChoice.Chosen(long epoch, var nodes, var alternates, var limits) ->
+                    new ChunkTarget(epoch, nodes, alternates, limits);
             case PlacementChoice.TooFewNodes(String detail) ->
                     throw new IngestException(IngestException.Kind.TOO_FEW_NODES, detail);
         };

@@ -55,6 +55,11 @@ public final class ClusterView implements AutoCloseable {
         watchers.remove(watcher);
     }
 
+    /** Returns the class with the scheme for a new write. See {@link Placement#fit}. */
+    public StorageClass fit(StorageClass storageClass) {
+        return placement.fit(storageClass);
+    }
+
     public PlacementChoice choose(ChunkId chunk, StorageClass storageClass) {
         return placement.choose(chunk, storageClass);
     }

@@ -2,35 +2,37 @@ package io.cyxcloud.repair.core.balance;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
+import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.SpreadLimits;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.repair.core.RepairCluster;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** The distribution of a fully redundant chunk's shards over nodes. Immutable. */
 final class ChunkSpread {
     private final Map<Integer, NodeInfo> nodes;
     private final boolean hasSpares;
     private final StorageClass rules;
-    private final int perDatacenterMax;
+    private final SpreadLimits limits;
 
     private ChunkSpread(
             Map<Integer, NodeInfo> nodes,
             boolean hasSpares,
             StorageClass rules,
-            int perDatacenterMax) {
+            SpreadLimits limits) {
         this.nodes = nodes;
         this.hasSpares = hasSpares;
         this.rules = rules;
-        this.perDatacenterMax = perDatacenterMax;
+        this.limits = limits;
     }
 
     /**
@@ -58,29 +60,27 @@ final class ChunkSpread {
         }
         StorageClass rules = chunk.placementRules();
         boolean hasSpares = copies.values().stream().anyMatch(nodes -> nodes.size() > 1);
-        return Optional.of(
-                new ChunkSpread(best(copies), hasSpares, rules, cluster.perDatacenterMax(rules)));
+        return Optional.of(new ChunkSpread(best(copies), hasSpares, rules, cluster.limits(rules)));
     }
 
-    /** Picks one copy per shard, preferring an unshared node and then the emptiest datacenter. */
+    /**
+     * Picks one copy per shard, preferring an unshared node and then the emptiest datacenter and
+     * host.
+     */
     private static Map<Integer, NodeInfo> best(Map<Integer, List<NodeInfo>> copies) {
         Map<Integer, NodeInfo> chosen = new TreeMap<>();
         Comparator<NodeInfo> order =
-                Comparator.comparingLong((NodeInfo node) -> count(chosen, o -> isSame(o, node)))
-                        .thenComparingLong(node -> count(chosen, o -> isSameDatacenter(o, node)));
+                Comparator.comparingInt((NodeInfo node) ->
+                                FailureDomain.DISK.countWith(node, chosen.values()))
+                        .thenComparingInt(
+                                node -> FailureDomain.DATACENTER.countWith(node, chosen.values()))
+                        .thenComparingInt(
+                                node -> FailureDomain.HOST.countWith(node, chosen.values()));
         copies.entrySet().stream()
                 .sorted(Comparator.comparingInt(shard -> shard.getValue().size()))
                 .forEach(shard ->
                         chosen.put(shard.getKey(), Collections.min(shard.getValue(), order)));
         return chosen;
-    }
-
-    private static long count(Map<Integer, NodeInfo> chosen, Predicate<NodeInfo> filter) {
-        return chosen.values().stream().filter(filter).count();
-    }
-
-    private static boolean isSameDatacenter(NodeInfo a, NodeInfo b) {
-        return a.location().datacenter().equals(b.location().datacenter());
     }
 
     /** Returns whether a shard has extra copies that are yet to be deleted. */
@@ -123,30 +123,38 @@ final class ChunkSpread {
         return found;
     }
 
-    /** Returns all shards in datacenters that exceed the class's limit, most crowded first. */
-    List<Integer> inCrowdedDatacenters() {
-        Map<String, List<Integer>> shards =
-                nodes.keySet().stream()
-                        .collect(
-                                Collectors.groupingBy(
-                                        index -> node(index).location().datacenter(),
-                                        TreeMap::new,
-                                        Collectors.toList()));
-        return shards.values().stream()
-                .filter(there -> there.size() > perDatacenterMax)
-                .sorted(Comparator.comparingInt((List<Integer> there) -> -there.size()))
-                .flatMap(List::stream)
-                .toList();
+    /**
+     * Returns all shards in datacenters, racks and hosts that exceed their limits. Those of the
+     * widest and most crowded domains come first, and within them those of the fullest hosts.
+     */
+    List<Integer> inCrowdedDomains() {
+        Set<Integer> crowded = new LinkedHashSet<>();
+        for (FailureDomain kind :
+                List.of(FailureDomain.DATACENTER, FailureDomain.RACK, FailureDomain.HOST)) {
+            nodes.keySet().stream()
+                    .filter(index -> shardsIn(kind, index) > limits.of(kind))
+                    .sorted(
+                            Comparator.comparingInt((Integer index) -> -shardsIn(kind, index))
+                                    .thenComparing(index -> kind.nameOf(node(index)))
+                                    .thenComparingInt(
+                                            index -> -shardsIn(FailureDomain.HOST, index)))
+                    .forEach(crowded::add);
+        }
+        return List.copyOf(crowded);
+    }
+
+    private int shardsIn(FailureDomain kind, int index) {
+        return kind.countWith(node(index), nodes.values());
     }
 
     /**
-     * Returns whether the shard may move to the target: the node holds no shard of the chunk, and
-     * its datacenter is allowed and below its limit.
+     * Returns whether the shard may move to the target: the node holds no shard of the chunk, its
+     * datacenter is allowed, and all its domains are below their limits.
      */
     boolean canPlace(int index, NodeInfo target) {
         return isAllowed(target)
-                && nodes.values().stream().noneMatch(node -> isSame(node, target))
-                && othersInDatacenter(index, target) < perDatacenterMax;
+                && !isSame(node(index), target)
+                && limits.admits(target, others(index));
     }
 
     /**
@@ -158,19 +166,14 @@ final class ChunkSpread {
     }
 
     int othersInRack(int index, NodeInfo place) {
-        return (int)
-                nodes.entrySet().stream()
-                        .filter(other -> other.getKey() != index)
-                        .filter(other -> other.getValue().location().equals(place.location()))
-                        .count();
+        return FailureDomain.RACK.countWith(place, others(index));
     }
 
-    private int othersInDatacenter(int index, NodeInfo place) {
-        return (int)
-                nodes.entrySet().stream()
-                        .filter(other -> other.getKey() != index)
-                        .filter(other -> isSameDatacenter(other.getValue(), place))
-                        .count();
+    private List<NodeInfo> others(int index) {
+        return nodes.entrySet().stream()
+                .filter(other -> other.getKey() != index)
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     private static boolean isSame(NodeInfo left, NodeInfo right) {

@@ -54,9 +54,9 @@ public final class RebalanceDecider {
         if (!shared.isEmpty()) {
             return search.fixViolation(shared, Reason.SHARED_NODE);
         }
-        List<Integer> crowded = spread.inCrowdedDatacenters();
+        List<Integer> crowded = spread.inCrowdedDomains();
         if (!crowded.isEmpty()) {
-            return search.fixViolation(crowded, Reason.CROWDED_DATACENTER);
+            return search.fixViolation(crowded, Reason.CROWDED_DOMAIN);
         }
         if (spread.hasSpares()) { // a move may be in progress
             return new Stay(StayReason.UNSETTLED);

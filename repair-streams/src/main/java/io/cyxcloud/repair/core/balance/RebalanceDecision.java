@@ -17,7 +17,7 @@ public sealed interface RebalanceDecision {
         /** Losing one node would lose two shards. */
         SHARED_NODE("two shards were on one node"),
         /** Losing one datacenter would lose more shards than the class allows. */
-        CROWDED_DATACENTER("too many shards were in one datacenter"),
+        CROWDED_DOMAIN("too many shards were in one datacenter, rack or host"),
         /** The node is fuller than others. */
         SKEW("to balance the nodes");
 

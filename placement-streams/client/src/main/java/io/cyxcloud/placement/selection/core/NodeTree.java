@@ -1,64 +1,119 @@
 package io.cyxcloud.placement.selection.core;
 
+import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.SpreadLimits;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Nodes grouped by datacenter and rack, with the capacity of each group. Datacenters and racks are
- * sorted by name.
+ * A set of nodes as a tree of failure domains: datacenters, racks, hosts and disks. Immutable.
+ *
+ * @param name unique among the domains of its kind
+ * @param kind null for the root
+ * @param capacityBytes the sum over its nodes, with each shared file system counted once
+ * @param children the next narrower domains, sorted by name; empty for a disk
  */
-record NodeTree(List<Datacenter> datacenters) {
-    record Datacenter(String name, double capacityBytes, int size, List<Rack> racks) {}
+record NodeTree(
+        String name,
+        @Nullable FailureDomain kind,
+        double capacityBytes,
+        List<NodeInfo> nodes,
+        List<NodeTree> children) {
+    private static final List<FailureDomain> KINDS = List.of(FailureDomain.values());
 
-    /**
-     * A rack. {@code name} includes the datacenter, so equally named racks in different datacenters
-     * are distinct.
-     */
-    record Rack(String name, double capacityBytes, List<NodeInfo> nodes) {}
+    /** Enough halvings to find a capacity to one part in 10^12. */
+    private static final int BISECTIONS = 40;
 
     static NodeTree of(List<NodeInfo> nodes) {
-        return new NodeTree(
-                group(nodes, node -> node.location().datacenter()).entrySet().stream()
-                        .map(entry -> datacenter(entry.getKey(), entry.getValue()))
-                        .toList());
+        return of(nodes, nodes);
     }
 
-    /** Returns the subtree of the datacenters that the storage class allows. */
-    NodeTree allowedBy(StorageClass storageClass) {
-        return storageClass.datacenters().isEmpty()
-                ? this
-                : new NodeTree(
-                        datacenters.stream().filter(at -> storageClass.allows(at.name())).toList());
+    /** Builds the tree of {@code nodes}, which may share file systems with other members. */
+    static NodeTree of(List<NodeInfo> nodes, List<NodeInfo> members) {
+        Map<NodeLocation, Long> sharing =
+                members.stream()
+                        .filter(node -> !node.location().fileSystem().isEmpty())
+                        .collect(Collectors.groupingBy(NodeInfo::location, Collectors.counting()));
+        return build("", 0, nodes, sharing);
     }
 
-    int size() {
-        return datacenters.stream().mapToInt(Datacenter::size).sum();
+    private static NodeTree build(
+            String name, int depth, List<NodeInfo> nodes, Map<NodeLocation, Long> sharing) {
+        List<NodeTree> children = new ArrayList<>();
+        if (depth < KINDS.size()) {
+            nodes.stream()
+                    .collect(
+                            Collectors.groupingBy(
+                                    KINDS.get(depth)::nameOf, TreeMap::new, Collectors.toList()))
+                    .forEach((child, inside) ->
+                            children.add(build(child, depth + 1, inside, sharing)));
+        }
+        double capacityBytes =
+                nodes.stream()
+                        .mapToDouble(node ->
+                                (double) node.capacityBytes()
+                                        / sharing.getOrDefault(node.location(), 1L))
+                        .sum();
+        FailureDomain kind = depth == 0 ? null : KINDS.get(depth - 1);
+        return new NodeTree(name, kind, capacityBytes, List.copyOf(nodes), List.copyOf(children));
     }
 
-    private static Datacenter datacenter(String name, List<NodeInfo> nodes) {
-        List<Rack> racks =
-                group(nodes, node -> node.location().toString()).entrySet().stream()
-                        .map(entry ->
-                                new Rack(
-                                        entry.getKey(),
-                                        capacity(entry.getValue()),
-                                        entry.getValue()))
-                        .toList();
-        return new Datacenter(name, capacity(nodes), nodes.size(), racks);
+    /** Returns all domains of one kind in this tree. */
+    List<NodeTree> domains(FailureDomain wanted) {
+        return kind == wanted
+                ? List.of(this)
+                : children.stream().flatMap(child -> child.domains(wanted).stream()).toList();
     }
 
-    private static Map<String, List<NodeInfo>> group(
-            List<NodeInfo> nodes, Function<NodeInfo, String> classifier) {
-        return nodes.stream()
-                .collect(Collectors.groupingBy(classifier, TreeMap::new, Collectors.toList()));
+    /** Returns how many shards of one chunk this domain can hold. */
+    int slots(SpreadLimits limits) {
+        return slots(limits, List.of());
     }
 
-    private static double capacity(List<NodeInfo> nodes) {
-        return nodes.stream().mapToDouble(NodeInfo::capacityBytes).sum();
+    /** Like {@link #slots(SpreadLimits)}, beside shards on {@code taken}, which are other nodes. */
+    int slots(SpreadLimits limits, List<NodeInfo> taken) {
+        int slots = kind == FailureDomain.DISK ? 1 : 0;
+        for (NodeTree child : children) {
+            slots += child.slots(limits, taken);
+        }
+        return kind == null || kind == FailureDomain.DISK
+                ? slots
+                : Math.clamp(limits.of(kind) - kind.countWith(nodes.getFirst(), taken), 0, slots);
+    }
+
+    /**
+     * Returns the bytes of data that fit with all their shards, or 0 if the scheme does not fit.
+     * Disks that are too large to be filled under the limits count only in part.
+     */
+    long usableBytes(RedundancyScheme scheme, SpreadLimits limits) {
+        int total = scheme.totalShards();
+        double low = 0;
+        double high = capacityBytes / total;
+        for (int i = 0; i < BISECTIONS; i++) {
+            double middle = (low + high) / 2;
+            // The margin absorbs rounding errors where every domain is at its limit.
+            if (storedBytes(middle, limits) >= middle * total * (1 - 1e-13)) {
+                low = middle;
+            } else {
+                high = middle;
+            }
+        }
+        return Math.round(low * scheme.dataShards());
+    }
+
+    /** Returns the most that this domain can store if each shard index has this many bytes. */
+    private double storedBytes(double indexBytes, SpreadLimits limits) {
+        double bytes = kind == FailureDomain.DISK ? capacityBytes : 0;
+        for (NodeTree child : children) {
+            bytes += child.storedBytes(indexBytes, limits);
+        }
+        return kind == null ? bytes : Math.min(bytes, indexBytes * limits.of(kind));
     }
 }

@@ -2,188 +2,199 @@ package io.cyxcloud.placement.selection.core;
 
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.SpreadLimits;
 import io.cyxcloud.events.value.StorageClass;
-import io.cyxcloud.placement.selection.core.NodeTree.Datacenter;
-import io.cyxcloud.placement.selection.core.NodeTree.Rack;
 import io.cyxcloud.placement.selection.core.PlacementChoice.Chosen;
 import io.cyxcloud.placement.selection.core.PlacementChoice.TooFewNodes;
 import io.cyxcloud.placement.selection.core.WeightedDraw.Share;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
  * Chooses the nodes for a chunk by capacity-weighted rendezvous hashing, subject to the rules of a
- * storage class. The result depends only on the cluster map, the chunk and the class. Immutable.
+ * storage class. The result depends only on the cluster map, the chunk and the class. Thread-safe.
  *
- * <p>Shards are distributed in three steps, each using {@link WeightedDraw}. Datacenters get shards
- * by capacity, up to their limit. Within a datacenter, racks get shards as evenly as possible, and
- * the remainder goes by capacity. Finally, nodes are drawn within each rack. Distributing level by
- * level keeps the shares proportional to capacity under the limits. Taking the best k + m of one
- * flat ranking and skipping nodes over a limit would not.
+ * <p>Shards are distributed level by level, each time using {@link WeightedDraw} within the {@link
+ * SpreadLimits}. Datacenters get shards by capacity. Within a datacenter, racks get shards as
+ * evenly as possible, and the remainder goes by capacity. Hosts and then disks are drawn by
+ * capacity. Distributing level by level keeps the shares proportional to capacity under the limits.
+ * Taking the best k + m of one flat ranking and skipping nodes over a limit would not.
  *
  * <p>Nodes that accept shards are used first. If there are fewer than k + m, the other members fill
  * the remaining slots. The writer does not push to those, but the placement is complete, so repair
  * knows which shards are missing.
  */
 public final class Placement {
-    private final long epoch;
-    private final Set<String> datacenters;
-    private final List<NodeInfo> healthy;
-    private final NodeTree healthyTree;
-    private final NodeTree otherTree;
+    /** The nodes in a class's region, and its limits. */
+    private record Layout(
+            NodeTree writable, NodeTree others, SpreadLimits limits, String rejection) {}
+
+    private final ClusterMap map;
+
+    // Both are bounded by the number of classes, schemes and regions.
+    private final Map<StorageClass, StorageClass> fitted = new ConcurrentHashMap<>();
+    private final Map<StorageClass, Layout> layouts = new ConcurrentHashMap<>();
 
     private Placement(ClusterMap map) {
-        List<NodeInfo> members =
-                map.nodes().stream()
-                        .filter(n -> n.health() != NodeHealth.OFFLINE && n.capacityBytes() > 0)
-                        .toList();
-        epoch = map.epoch();
-        datacenters =
-                members.stream().map(n -> n.location().datacenter()).collect(Collectors.toSet());
-        healthy = members.stream().filter(n -> n.health().acceptsShards()).toList();
-        healthyTree = NodeTree.of(healthy);
-        otherTree = NodeTree.of(members.stream().filter(n -> !n.health().acceptsShards()).toList());
+        this.map = map;
     }
 
     public static Placement over(ClusterMap map) {
         return new Placement(map);
     }
 
-    public PlacementChoice choose(ChunkId chunk, StorageClass storageClass) {
-        int total = storageClass.scheme().totalShards();
-        NodeTree writable = healthyTree.allowedBy(storageClass);
-        NodeTree others = otherTree.allowedBy(storageClass);
-        long datacenterCount = datacenters.stream().filter(storageClass::allows).count();
-        if (datacenterCount < storageClass.datacentersMin()) {
-            return new TooFewNodes(
-                    "%s needs %d datacenters, there are %d"
-                            .formatted(
-                                    storageClass.label(),
-                                    storageClass.datacentersMin(),
-                                    datacenterCount));
-        }
-        int limit = storageClass.perDatacenterMax(datacenters);
-        Map<String, Integer> used = new HashMap<>();
-        List<NodeInfo> chosen = new ArrayList<>(distribute(writable, chunk, total, limit, used));
-        chosen.addAll(distribute(others, chunk, total - chosen.size(), limit, used));
-        if (chosen.size() < total) {
-            return new TooFewNodes(
-                    "%s needs %d nodes: the %d members can hold only %d shards of a chunk"
-                            .formatted(
-                                    storageClass.label(),
-                                    total,
-                                    writable.size() + others.size(),
-                                    chosen.size()));
-        }
-        return new Chosen(epoch, chosen, alternates(chunk, storageClass, chosen, limit, used));
+    /** Returns the class with the scheme for a new write. See {@link StandardClass#fit}. */
+    public StorageClass fit(StorageClass storageClass) {
+        return fitted.computeIfAbsent(storageClass, goal -> StandardClass.fit(map, goal));
     }
 
-    /**
-     * Returns up to {@code count} nodes, best ranked first, and adds them to the per-datacenter
-     * counts in {@code used}.
-     */
-    private static List<NodeInfo> distribute(
-            NodeTree tree, ChunkId chunk, int count, int limit, Map<String, Integer> used) {
-        if (count == 0 || tree.datacenters().isEmpty()) {
-            return List.of();
+    /** Chooses the nodes for exactly the given class's scheme. */
+    public PlacementChoice choose(ChunkId chunk, StorageClass storageClass) {
+        Layout layout = layouts.computeIfAbsent(storageClass, this::layout);
+        if (!layout.rejection().isEmpty()) {
+            return new TooFewNodes(layout.rejection());
         }
-        List<Share> shares = new ArrayList<>();
-        for (Datacenter datacenter : tree.datacenters()) {
-            int headroom = Math.max(0, limit - used.getOrDefault(datacenter.name(), 0));
+        int total = storageClass.scheme().totalShards();
+        SpreadLimits limits = layout.limits();
+        List<NodeInfo> chosen = new ArrayList<>(total);
+        chosen.addAll(draw(layout.writable(), chunk, total, limits, List.of()));
+        chosen.addAll(draw(layout.others(), chunk, total - chosen.size(), limits, chosen));
+        assert chosen.size() == total;
+        return new Chosen(map.epoch(), chosen, alternates(layout, chunk, chosen), limits);
+    }
+
+    private Layout layout(StorageClass storageClass) {
+        NodeTree usable = usableNodes(map, storageClass);
+        SpreadLimits limits = limits(map, storageClass);
+        Map<Boolean, List<NodeInfo>> accepting =
+                usable.nodes().stream()
+                        .collect(Collectors.partitioningBy(node -> node.health().acceptsShards()));
+        return new Layout(
+                NodeTree.of(accepting.getOrDefault(true, List.of()), usable.nodes()),
+                NodeTree.of(accepting.getOrDefault(false, List.of()), usable.nodes()),
+                limits,
+                rejection(usable, storageClass, limits));
+    }
+
+    /** Returns the nodes that a placement may name, including failed and draining ones. */
+    static NodeTree usableNodes(ClusterMap map, StorageClass storageClass) {
+        return NodeTree.of(
+                map.nodes().stream()
+                        .filter(n -> n.health() != NodeHealth.OFFLINE && n.capacityBytes() > 0)
+                        .filter(n -> storageClass.allows(n.location().datacenter()))
+                        .toList());
+    }
+
+    /** Returns the limits for the nodes that stay or, if those are too few, for all. */
+    static SpreadLimits limits(ClusterMap map, StorageClass storageClass) {
+        NodeTree staying = StandardClass.memberTree(map, storageClass);
+        SpreadLimits limits = SpreadRules.limits(staying, storageClass);
+        return rejection(staying, storageClass, limits).isEmpty()
+                ? limits
+                : SpreadRules.limits(usableNodes(map, storageClass), storageClass);
+    }
+
+    /** Returns why the class cannot be placed on the nodes, or an empty string. */
+    static String rejection(NodeTree nodes, StorageClass storageClass, SpreadLimits limits) {
+        int total = storageClass.scheme().totalShards();
+        if (nodes.children().size() < storageClass.datacentersMin()) {
+            return "%s needs %d datacenters, there are %d"
+                    .formatted(
+                            storageClass.label(),
+                            storageClass.datacentersMin(),
+                            nodes.children().size());
+        }
+        int slots = nodes.slots(limits);
+        return slots >= total
+                ? ""
+                : "%s needs %d nodes: the %d members can hold only %d shards of a chunk"
+                        .formatted(storageClass.label(), total, nodes.nodes().size(), slots);
+    }
+
+    /** Returns up to {@code count} nodes beside those that are taken, best ranked first. */
+    private static List<NodeInfo> draw(
+            NodeTree tree, ChunkId chunk, int count, SpreadLimits limits, List<NodeInfo> taken) {
+        List<NodeInfo> drawn = new ArrayList<>(count);
+        distribute(tree, chunk, count, limits, taken, drawn);
+        return ranked(drawn, chunk);
+    }
+
+    private static void distribute(
+            NodeTree domain,
+            ChunkId chunk,
+            int count,
+            SpreadLimits limits,
+            List<NodeInfo> taken,
+            List<NodeInfo> drawn) {
+        if (count == 0) {
+            return;
+        }
+        if (domain.kind() != null && count == domain.nodes().size()) {
+            drawn.addAll(domain.nodes());
+            return;
+        }
+        List<NodeTree> children = domain.children();
+        int[] slots = new int[children.size()];
+        Arrays.setAll(slots, i -> children.get(i).slots(limits, taken));
+        boolean evenly = domain.kind() == FailureDomain.DATACENTER;
+        int level = evenly ? evenLevel(slots, count) : 0;
+        List<Share> shares = new ArrayList<>(slots.length);
+        for (int i = 0; i < slots.length; i++) {
             shares.add(
                     new Share(
-                            datacenter.name(),
-                            datacenter.capacityBytes(),
-                            0,
-                            Math.min(headroom, datacenter.size())));
+                            children.get(i).name(),
+                            children.get(i).capacityBytes(),
+                            Math.min(level, slots[i]),
+                            evenly ? Math.min(level + 1, slots[i]) : slots[i]));
         }
         Map<String, Integer> quotas = WeightedDraw.draw(shares, chunk, count);
-        List<NodeInfo> assigned = new ArrayList<>();
-        for (Datacenter datacenter : tree.datacenters()) {
-            int quota = quotas.getOrDefault(datacenter.name(), 0);
-            used.merge(datacenter.name(), quota, Integer::sum);
-            distributeWithinDatacenter(datacenter, chunk, quota, assigned);
-        }
-        return ranked(assigned, chunk);
-    }
-
-    private static void distributeWithinDatacenter(
-            Datacenter datacenter, ChunkId chunk, int count, List<NodeInfo> assigned) {
-        Map<String, Integer> quotas = rackQuotas(datacenter.racks(), chunk, count);
-        for (Rack rack : datacenter.racks()) {
-            int quota = quotas.getOrDefault(rack.name(), 0);
-            if (quota == rack.nodes().size()) {
-                assigned.addAll(rack.nodes());
-            } else if (quota > 0) {
-                List<Share> shares = new ArrayList<>();
-                rack.nodes()
-                        .forEach(n ->
-                                shares.add(new Share(n.id().value(), n.capacityBytes(), 0, 1)));
-                Map<String, Integer> drawn = WeightedDraw.draw(shares, chunk, quota);
-                rack.nodes().stream()
-                        .filter(n -> drawn.getOrDefault(n.id().value(), 0) == 1)
-                        .forEach(assigned::add);
-            }
+        for (NodeTree child : children) {
+            distribute(child, chunk, quotas.getOrDefault(child.name(), 0), limits, taken, drawn);
         }
     }
 
-    /**
-     * Returns the shard count per rack, as even as rack sizes allow. The remainder is drawn by
-     * capacity.
-     */
-    private static Map<String, Integer> rackQuotas(List<Rack> racks, ChunkId chunk, int count) {
-        int level = 0; // Every rack gets this many shards, or one per node if it is smaller.
-        while (filled(racks, level + 1) <= count
-                && filled(racks, level) < filled(racks, level + 1)) {
+    /** Returns how many of {@code count} shards every domain gets, if it has the slots. */
+    static int evenLevel(int[] slots, int count) {
+        int level = 0;
+        while (filled(slots, level + 1) <= count
+                && filled(slots, level) < filled(slots, level + 1)) {
             level++;
         }
-        List<Share> shares = new ArrayList<>();
-        for (Rack rack : racks) {
-            int size = rack.nodes().size();
-            shares.add(
-                    new Share(
-                            rack.name(),
-                            rack.capacityBytes(),
-                            Math.min(level, size),
-                            Math.min(level + 1, size)));
-        }
-        return WeightedDraw.draw(shares, chunk, count);
+        return level;
     }
 
-    private static int filled(List<Rack> racks, int level) {
+    static int filled(int[] slots, int level) {
         int filled = 0;
-        for (Rack rack : racks) {
-            filled += Math.min(level, rack.nodes().size());
+        for (int slotCount : slots) {
+            filled += Math.min(level, slotCount);
         }
         return filled;
     }
 
-    private List<NodeInfo> alternates(
-            ChunkId chunk,
-            StorageClass storageClass,
-            List<NodeInfo> chosen,
-            int limit,
-            Map<String, Integer> used) {
-        if (healthy.size() <= chosen.size() && chosen.containsAll(healthy)) {
+    private static List<NodeInfo> alternates(Layout layout, ChunkId chunk, List<NodeInfo> chosen) {
+        List<NodeInfo> writable = layout.writable().nodes();
+        if (writable.size() <= chosen.size() && chosen.containsAll(writable)) {
             return List.of();
         }
         Set<NodeInfo> taken = new HashSet<>(chosen);
-        List<NodeInfo> remaining = new ArrayList<>(healthy);
-        remaining.removeIf(
-                n -> taken.contains(n) || !storageClass.allows(n.location().datacenter()));
-        List<NodeInfo> ranked = new ArrayList<>(ranked(remaining, chunk));
-        ranked.sort( // The sort is stable, so the ranking is preserved within each group.
-                Comparator.comparing(
-                        n -> used.getOrDefault(n.location().datacenter(), 0) >= limit));
-        return ranked;
+        List<NodeInfo> within = new ArrayList<>();
+        List<NodeInfo> beyond = new ArrayList<>();
+        for (NodeInfo node :
+                ranked(writable.stream().filter(n -> !taken.contains(n)).toList(), chunk)) {
+            (layout.limits().admits(node, chosen) ? within : beyond).add(node);
+        }
+        within.addAll(beyond);
+        return within;
     }
 
     private static List<NodeInfo> ranked(List<NodeInfo> nodes, ChunkId chunk) {

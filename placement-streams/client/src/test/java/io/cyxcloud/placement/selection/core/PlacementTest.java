@@ -195,27 +195,28 @@ class PlacementTest {
         assertThat(Placement.over(map).choose(chunk(), large))
                 .isEqualTo(new TooFewNodes(rejection));
         assertThat(FaultTolerance.of(map, large).rejectionReason()).isEqualTo(rejection);
-        assertThat(FaultTolerance.of(map, bound)).isEqualTo(new FaultTolerance(2, 0, 0, 3, 5, ""));
+        assertThat(FaultTolerance.of(map, bound))
+                .isEqualTo(new FaultTolerance(2, 2, 0, 0, 3, 5, ""));
     }
 
     @Test
     void computesFaultToleranceFromClusterMap() {
         assertThat(FaultTolerance.of(map(fourteen(Set.of())), StorageClass.STANDARD))
-                .isEqualTo(new FaultTolerance(4, 2, 1, 2, 4, ""));
+                .isEqualTo(new FaultTolerance(4, 4, 2, 1, 2, 4, ""));
         assertThat(FaultTolerance.of(map(datacenters(5, 5, 4)), StorageClass.STANDARD))
                 .as("5/5/4 does not survive the loss of a datacenter")
-                .isEqualTo(new FaultTolerance(4, 1, 0, 3, 5, ""));
+                .isEqualTo(new FaultTolerance(4, 4, 1, 0, 3, 5, ""));
         assertThat(FaultTolerance.of(map(datacenters(4, 4, 4)), StorageClass.GEO))
-                .isEqualTo(new FaultTolerance(4, 2, 1, 2, 4, ""));
+                .isEqualTo(new FaultTolerance(4, 4, 2, 1, 2, 4, ""));
         assertThat(FaultTolerance.of(map(datacenters(10, 10)), StorageClass.GEO).rejectionReason())
                 .contains("3 datacenters");
         assertThat(FaultTolerance.of(map(datacenters(9)), StorageClass.COMPACT))
-                .isEqualTo(new FaultTolerance(2, 0, 0, 3, 6, ""));
+                .isEqualTo(new FaultTolerance(2, 2, 0, 0, 3, 6, ""));
         assertThat(FaultTolerance.of(map(datacenters(3, 3, 3, 3, 3, 3)), StorageClass.LOCAL))
-                .isEqualTo(new FaultTolerance(3, 1, 1, 2, 3, ""));
+                .isEqualTo(new FaultTolerance(3, 3, 1, 1, 2, 3, ""));
         assertThat(FaultTolerance.of(map(datacenters(4, 4, 4, 4)), StorageClass.LOCAL))
                 .as("not every pattern of four lost shards is recoverable")
-                .isEqualTo(new FaultTolerance(3, 1, 0, 2, 4, ""));
+                .isEqualTo(new FaultTolerance(3, 3, 1, 0, 2, 4, ""));
         assertThat(
                         FaultTolerance.of(map(datacenters(5, 5, 5)), StorageClass.LOCAL)
                                 .rejectionReason())

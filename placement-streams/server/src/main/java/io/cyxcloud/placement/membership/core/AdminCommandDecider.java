@@ -9,22 +9,27 @@ import io.cyxcloud.events.node.MembershipCommand.PauseRebalance;
 import io.cyxcloud.events.node.MembershipCommand.RemoveNode;
 import io.cyxcloud.events.node.MembershipCommand.ReplaceNode;
 import io.cyxcloud.events.node.MembershipCommand.ResumeRebalance;
+import io.cyxcloud.events.node.MembershipCommand.RetireNode;
 import io.cyxcloud.events.node.MembershipCommand.StartMaintenance;
 import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.node.NodeEvent.DrainCancelled;
 import io.cyxcloud.events.node.NodeEvent.MaintenanceEnded;
 import io.cyxcloud.events.node.NodeEvent.MaintenanceStarted;
 import io.cyxcloud.events.node.NodeEvent.NodeDraining;
+import io.cyxcloud.events.node.NodeEvent.NodeFailed;
 import io.cyxcloud.events.node.NodeEvent.NodeRemoved;
 import io.cyxcloud.events.node.NodeEvent.RebalancePaused;
 import io.cyxcloud.events.node.NodeEvent.RebalanceResumed;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.placement.runtime.core.Decision;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides admin commands. All methods are pure. The reply is empty if the command is accepted;
@@ -46,6 +51,9 @@ final class AdminCommandDecider {
         Optional<NodeInfo> found =
                 map.node(command.node())
                         .filter(node -> !node.hasAdminState(AdminStateKind.REMOVED));
+        if (found.isEmpty() && command instanceof RetireNode) {
+            return accepted();
+        }
         if (found.isEmpty()) {
             return rejected(
                     "there is no node %s; run 'cyxcloud node list' to see the members"
@@ -61,6 +69,7 @@ final class AdminCommandDecider {
                     node.hasAdminState(AdminStateKind.MAINTENANCE)
                             ? accepted(new MaintenanceEnded(node.id(), nowMs))
                             : rejected(node.id() + " is not in maintenance");
+            case RetireNode retire -> retire(map, node, retire.successor(), nowMs);
             case RemoveNode _ -> remove(node, liveness, nowMs);
             case ForCluster ofCluster -> rebalance(map, ofCluster, nowMs);
         };
@@ -185,6 +194,23 @@ final class AdminCommandDecider {
         return liveness.isSilent(node.id())
                 ? accepted(new NodeRemoved(node.id(), nowMs))
                 : rejected(node.id() + " is still running and would rejoin: stop it first");
+    }
+
+    /** A node that waits for its successor still counts, so STANDARD's scheme does not change. */
+    private static Decision<NodeEvent, String> retire(
+            ClusterMap map, NodeInfo node, @Nullable NodeId successor, long nowMs) {
+        List<NodeEvent> events = new ArrayList<>();
+        if (node.health().shardsAvailable()) {
+            events.add(new NodeFailed(node.id(), "its data was declared lost", nowMs));
+        }
+        if (successor == null
+                || map.node(successor).isPresent()
+                || node.health() == NodeHealth.OFFLINE) {
+            events.add(new NodeRemoved(node.id(), nowMs));
+        } else if (!successor.equals(node.successor())) {
+            events.add(new NodeDraining(node.id(), nowMs, successor));
+        }
+        return new Decision<>(events, "");
     }
 
     private static Decision<NodeEvent, String> accepted(NodeEvent... events) {

@@ -176,6 +176,11 @@ public final class MembershipDecider {
             if (!healthy) {
                 events.add(degraded);
             }
+            if (known.isEmpty()) { // Only a retired node can name a successor that is not a member.
+                map.nodes().stream()
+                        .filter(old -> heartbeat.node().equals(old.successor()))
+                        .forEach(old -> events.add(new NodeRemoved(old.id(), nowMs)));
+            }
             return events;
         }
         switch (known.get().health()) {

@@ -6,6 +6,7 @@ import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.selection.core.FaultTolerance;
+import io.cyxcloud.placement.selection.core.StandardClass;
 import java.util.List;
 
 /**
@@ -115,7 +116,8 @@ final class NodeRemovalCheck {
                 map.nodes().stream()
                         .filter(other -> !other.id().equals(node.id()) && isUnavailable(other))
                         .count();
-        for (StorageClass storageClass : classes) {
+        for (StorageClass named : classes) {
+            StorageClass storageClass = StandardClass.fit(map, named);
             if (unavailable + 1 > storageClass.scheme().family().lossesSurvived()
                     && FaultTolerance.of(map, storageClass).rejectionReason().isEmpty()) {
                 return "%d other nodes are unavailable or in maintenance".formatted(unavailable)

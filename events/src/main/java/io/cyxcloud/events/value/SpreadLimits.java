@@ -1,0 +1,42 @@
+package io.cyxcloud.events.value;
+
+import java.util.Collection;
+
+/** The most shards of one chunk that a failure domain may hold. A disk holds one. */
+public record SpreadLimits(int datacenter, int rack, int host) {
+    public static final SpreadLimits NONE =
+            new SpreadLimits(
+                    RedundancyScheme.SHARDS_MAX,
+                    RedundancyScheme.SHARDS_MAX,
+                    RedundancyScheme.SHARDS_MAX);
+
+    /** Returns the limit for one kind of domain. */
+    public int of(FailureDomain kind) {
+        return switch (kind) {
+            case DATACENTER -> datacenter;
+            case RACK -> rack;
+            case HOST -> host;
+            case DISK -> 1;
+        };
+    }
+
+    /**
+     * Returns whether the target may hold a shard of a chunk whose other shards are on these nodes.
+     */
+    public boolean admits(NodeInfo target, Collection<NodeInfo> others) {
+        for (FailureDomain kind : FailureDomain.values()) {
+            if (kind.countWith(target, others) >= of(kind)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns these limits with another one for racks, hosts or datacenters. */
+    public SpreadLimits with(FailureDomain kind, int limit) {
+        return new SpreadLimits(
+                kind == FailureDomain.DATACENTER ? limit : datacenter,
+                kind == FailureDomain.RACK ? limit : rack,
+                kind == FailureDomain.HOST ? limit : host);
+    }
+}

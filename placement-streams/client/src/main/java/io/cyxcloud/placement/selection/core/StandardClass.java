@@ -1,0 +1,139 @@
+package io.cyxcloud.placement.selection.core;
+
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.FailureDomain;
+import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.SpreadLimits;
+import io.cyxcloud.events.value.StorageClass;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Chooses STANDARD's scheme for the members of a cluster. All methods are pure.
+ *
+ * <p>It is RS(10,4) if that can be placed and, unless there is only one host, writes continue after
+ * the loss of any host. Otherwise it is the Reed-Solomon scheme with the least overhead that keeps
+ * a write quorum after the loss of one of the widest failure domains of which there are at least
+ * three. With two hosts, each must also hold enough shards to read everything.
+ */
+public final class StandardClass {
+    public static final int DATA_SHARDS_MAX = 10;
+
+    /** Lets each of two hosts hold all that is needed to read the widest scheme. */
+    public static final int PARITY_SHARDS_MAX = 10;
+
+    /**
+     * A wide scheme is limited by its smallest disks. It is skipped if it holds less than this part
+     * of the data that another scheme holds, so that adding a small disk does not shrink a cluster.
+     */
+    private static final double USABLE_FRACTION_MIN = 0.75;
+
+    private record Candidate(RedundancyScheme scheme, long usableBytes) {
+        double efficiency() {
+            return (double) scheme.dataShards() / scheme.totalShards();
+        }
+    }
+
+    private StandardClass() {}
+
+    /** Returns STANDARD with the scheme for the map's members; RS(10,4) if there are none. */
+    public static StorageClass of(ClusterMap map) {
+        return fit(map, StorageClass.STANDARD);
+    }
+
+    /**
+     * Returns STANDARD with the scheme for the members in its region, and any other class
+     * unchanged.
+     */
+    public static StorageClass fit(ClusterMap map, StorageClass storageClass) {
+        return storageClass.isStandard()
+                ? storageClass.withScheme(scheme(memberTree(map, storageClass)))
+                : storageClass;
+    }
+
+    /**
+     * Returns the nodes that determine the scheme. Failed nodes count, so that an outage does not
+     * change it. Draining nodes do not, unless their successor has yet to join.
+     */
+    public static List<NodeInfo> members(ClusterMap map) {
+        return map.nodes().stream()
+                .filter(node -> node.health() != NodeHealth.OFFLINE && node.capacityBytes() > 0)
+                .filter(node -> !node.isDraining() || awaitsSuccessor(map, node))
+                .toList();
+    }
+
+    private static boolean awaitsSuccessor(ClusterMap map, NodeInfo node) {
+        NodeId successor = node.successor();
+        return successor != null && map.node(successor).isEmpty();
+    }
+
+    static NodeTree memberTree(ClusterMap map, StorageClass storageClass) {
+        return NodeTree.of(
+                members(map).stream()
+                        .filter(node -> storageClass.allows(node.location().datacenter()))
+                        .toList());
+    }
+
+    private static RedundancyScheme scheme(NodeTree members) {
+        RedundancyScheme preferred = StorageClass.STANDARD.scheme();
+        int diskCount = members.nodes().size();
+        if (diskCount == 0 || fitsPreferred(members)) {
+            return preferred;
+        }
+        if (diskCount < SpreadRules.DOMAINS_MIN) {
+            return RedundancyScheme.reedSolomon(1, diskCount - 1);
+        }
+        List<Candidate> candidates = candidates(members);
+        long usableBytesMax =
+                candidates.stream().mapToLong(Candidate::usableBytes).max().orElseThrow();
+        return candidates.stream()
+                .filter(candidate ->
+                        candidate.usableBytes() >= usableBytesMax * USABLE_FRACTION_MIN)
+                .max(
+                        Comparator.comparingDouble(Candidate::efficiency)
+                                .thenComparingInt(candidate -> candidate.scheme().parityShards()))
+                .orElseThrow()
+                .scheme();
+    }
+
+    private static boolean fitsPreferred(NodeTree members) {
+        RedundancyScheme scheme = StorageClass.STANDARD.scheme();
+        SpreadLimits limits = SpreadRules.limits(members, StorageClass.STANDARD);
+        return members.slots(limits) >= scheme.totalShards()
+                && (members.domains(FailureDomain.HOST).size() == 1
+                        || scheme.totalShards() - limits.host() >= scheme.writeQuorum());
+    }
+
+    /** Returns the schemes that survive what they must. RS(1,2) always does with three disks. */
+    private static List<Candidate> candidates(NodeTree members) {
+        FailureDomain widest =
+                Arrays.stream(FailureDomain.values())
+                        .filter(kind -> members.domains(kind).size() >= SpreadRules.DOMAINS_MIN)
+                        .findFirst()
+                        .orElseThrow();
+        boolean twoHosts = members.domains(FailureDomain.HOST).size() == 2;
+        List<Candidate> candidates = new ArrayList<>();
+        for (int k = 1; k <= DATA_SHARDS_MAX; k++) {
+            for (int m = 2; m <= PARITY_SHARDS_MAX; m++) {
+                SpreadLimits required =
+                        SpreadLimits.NONE
+                                .with(FailureDomain.HOST, twoHosts ? m : k + m)
+                                .with(widest, m - 1);
+                RedundancyScheme scheme = RedundancyScheme.reedSolomon(k, m);
+                // RS(10,4) has its own rules for datacenters and racks, and did not fit.
+                if (members.slots(required) >= k + m
+                        && !scheme.equals(StorageClass.STANDARD.scheme())) {
+                    SpreadLimits limits =
+                            SpreadRules.limits(members, StorageClass.STANDARD.withScheme(scheme));
+                    candidates.add(new Candidate(scheme, members.usableBytes(scheme, limits)));
+                }
+            }
+        }
+        return candidates;
+    }
+}
