@@ -55,6 +55,25 @@
             <keep-native jar="zstd-jni" library="linux/${os.arch}/*.so"/>
             <keep-native jar="snappy-java" library="org/xerial/snappy/native/Linux/${snappy.arch}/libsnappyjava.so"/>
 
+            <!-- The JVM verifies a signed jar at every start, and leaves its classes out of CDS archives. -->
+            <macrodef name="unsign">
+              <attribute name="jar"/>
+              <sequential>
+                <local name="file"/>
+                <pathconvert property="file"><fileset dir="${dist.lib}" includes="@{jar}-*.jar"/></pathconvert>
+                <echo file="${file}.mf" message="Manifest-Version: 1.0${line.separator}Multi-Release: true${line.separator}"/>
+                <zip destfile="${file}.tmp" filesonly="true" modificationtime="2026-01-01T00:00:00">
+                  <zipfileset file="${file}.mf" fullpath="META-INF/MANIFEST.MF"/>
+                  <zipfileset src="${file}" excludes="META-INF/MANIFEST.MF META-INF/*.SF META-INF/*.DSA META-INF/*.RSA"/>
+                </zip>
+                <delete file="${file}.mf"/>
+                <move file="${file}.tmp" tofile="${file}"/>
+              </sequential>
+            </macrodef>
+            <unsign jar="bcprov"/>
+            <unsign jar="bcpkix"/>
+            <unsign jar="bcutil"/>
+
             <fileset id="forbidden" dir="${dist.lib}"
                      includes="perf-* jmh-* *testkit* *-tests.jar *-test-utils-* junit-* assertj-* awaitility-* archunit-* log4j-core-*"/>
             <fail message="The distribution must not contain ${toString:forbidden}. Use test scope or an exclusion.">

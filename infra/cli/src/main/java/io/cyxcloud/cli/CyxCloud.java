@@ -49,6 +49,7 @@ import io.cyxcloud.events.log.ArchiveUnavailableException;
 import io.cyxcloud.events.log.LogGapException;
 import io.cyxcloud.server.config.ConfigException;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.process.ClassArchive;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,6 +124,8 @@ public final class CyxCloud {
     /** The commands that describe all other commands. */
     private static final Set<String> NEED_ALL_COMMANDS = Set.of("completion", "manual");
 
+    private static final Set<String> HELP_OPTIONS = Set.of("-h", "--help");
+
     private static final int EXIT_FAILURE = 1;
     private static final int EXIT_USAGE = 2;
 
@@ -133,15 +136,29 @@ public final class CyxCloud {
     private boolean verbose;
 
     public static void main(String[] arguments) {
-        System.exit(commandLineFor(arguments).execute(arguments));
+        int status = commandLineFor(arguments).execute(arguments);
+        ClassArchive.onExit(status == 0);
+        System.exit(status);
     }
 
     /** Builds a command line with all subcommands. */
     public static CommandLine commandLine() {
-        List<Object> commands = new ArrayList<>(COMMANDS);
+        return commandLine(withProviders(COMMANDS));
+    }
+
+    /** Returns as much of a command as the list of commands shows. */
+    private static CommandSpec summary(Class<?> type) {
+        Command command = type.getAnnotation(Command.class);
+        CommandSpec spec = CommandSpec.create().name(command.name()).aliases(command.aliases());
+        spec.usageMessage().description(command.description()).hidden(command.hidden());
+        return spec;
+    }
+
+    private static List<Object> withProviders(List<?> own) {
+        List<Object> commands = new ArrayList<>(own);
         ServiceLoader.load(CommandProvider.class)
                 .forEach(provider -> commands.add(provider.command()));
-        return commandLine(commands);
+        return commands;
     }
 
     /**
@@ -149,6 +166,9 @@ public final class CyxCloud {
      * annotations of all commands takes longer than most commands run.
      */
     static CommandLine commandLineFor(String... arguments) {
+        if (HELP_OPTIONS.containsAll(List.of(arguments))) {
+            return commandLine(withProviders(COMMANDS.stream().map(CyxCloud::summary).toList()));
+        }
         return COMMANDS.stream()
                 .filter(_ -> arguments.length > 0 && !NEED_ALL_COMMANDS.contains(arguments[0]))
                 .filter(type -> type.getAnnotation(Command.class).name().equals(arguments[0]))

@@ -36,6 +36,12 @@ class CyxCloudTest {
     }
 
     @Test
+    void summariesGiveTheSameHelpAsFullCommands() {
+        assertThat(CyxCloud.commandLineFor("--help").getUsageMessage())
+                .isEqualTo(CyxCloud.commandLine().getUsageMessage());
+    }
+
+    @Test
     void typoPrintsTwoLinesAndExitsWith2() {
         assertThat(run("evnts")).isEqualTo(2);
         assertThat(err.toString()).contains("evnts").contains("events");

@@ -456,8 +456,8 @@ public record CyxConfig(
                     Duration packEvery,
             @Doc(
                             "maximum bytes of request bodies buffered per process; writers wait"
-                                    + " beyond this limit")
-                    @Default("192MiB")
+                                    + " beyond this limit; 0: half of the direct memory, at most 192MiB")
+                    @Default("0")
                     ByteSize bytesInFlightMax,
             @Doc("cores used for erasure coding and hashing; 0: all")
                     @Default("0")

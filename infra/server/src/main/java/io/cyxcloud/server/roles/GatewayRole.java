@@ -32,6 +32,7 @@ import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.request.RequestListener;
 import io.cyxcloud.server.broker.BrokerDiskGate;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.config.sections.IngestSection;
 import io.cyxcloud.server.config.sections.KeySection;
 import io.cyxcloud.server.config.sections.RegionSection;
 import io.cyxcloud.server.config.sections.TlsSection;
@@ -75,7 +76,12 @@ final class GatewayRole {
     private GatewayRole() {}
 
     static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
-        KernelWarmup.start();
+        // A process with many roles needs the compilers for its startup, and decides when to warm
+        // up.
+        boolean warmsUp = !context.hasManyRoles();
+        if (warmsUp) {
+            KernelWarmup.start();
+        }
         PackerConfig packer = packer(config);
         CloseableStack parts = new CloseableStack();
         try {
@@ -95,7 +101,9 @@ final class GatewayRole {
                                 config.gateway().bucketLogEvery()));
             }
             parts.add(new InventoryDelivery(context.history(), listening.inventoryObjects()));
-            awaitKernels();
+            if (warmsUp) {
+                awaitKernels();
+            }
             Metadata metadata = context.metadata(config);
             PackerCounts packed = new PackerCounts();
             GatewayMeters.watch(parts.add(context.meters()), packed);
@@ -325,7 +333,7 @@ final class GatewayRole {
     private static PackerConfig packer(CyxConfig config) {
         CyxConfig.Ingest ingest = config.ingest();
         Regions regions = regions(config);
-        int packBytes = PackerConfig.packBytes(ingest.bytesInFlightMax().bytes());
+        int packBytes = PackerConfig.packBytes(IngestSection.bytesInFlightMax(ingest));
         try {
             return new PackerConfig(
                     ingest.packAfter(),
@@ -388,7 +396,7 @@ final class GatewayRole {
             return new IngestConfig(
                     chunkSizing(config),
                     config.inlineSizeMax().toInt(),
-                    config.bytesInFlightMax().bytes(),
+                    IngestSection.bytesInFlightMax(config),
                     IngestConfig.stripesInFlight(
                             config.bandwidth().bytes(), config.latency().toMillis()),
                     cores(config),

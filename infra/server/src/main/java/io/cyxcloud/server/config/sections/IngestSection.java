@@ -1,0 +1,26 @@
+package io.cyxcloud.server.config.sections;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import io.cyxcloud.server.config.CyxConfig;
+import java.lang.management.ManagementFactory;
+
+/** Resolves the defaults of the {@code ingest} configuration section. */
+public final class IngestSection {
+    private static final long DEFAULT_BYTES_IN_FLIGHT_MAX = 192L << 20;
+
+    private IngestSection() {}
+
+    /** Returns the budget for request bodies. The default leaves memory for repair and sockets. */
+    public static long bytesInFlightMax(CyxConfig.Ingest config) {
+        long configured = config.bytesInFlightMax().bytes();
+        return configured > 0
+                ? configured
+                : Math.min(DEFAULT_BYTES_IN_FLIGHT_MAX, directBytesMax() / 2);
+    }
+
+    private static long directBytesMax() {
+        var vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        long bytes = Long.parseLong(vm.getVMOption("MaxDirectMemorySize").getValue());
+        return bytes > 0 ? bytes : Runtime.getRuntime().maxMemory();
+    }
+}
