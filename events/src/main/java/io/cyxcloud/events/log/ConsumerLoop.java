@@ -69,8 +69,10 @@ public final class ConsumerLoop implements AutoCloseable {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Short, because the group may be waiting for a killed member. */
-    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(2);
+    /**
+     * Enough to send the request to leave. Closing also waits this long for the in-flight fetch.
+     */
+    private static final Duration LEAVE_TIMEOUT = Duration.ofMillis(250);
 
     private final String name;
     private final List<String> topics;

@@ -37,11 +37,27 @@ public final class EventTail<T> implements AutoCloseable {
         default void quarantined(LogPosition position, long timestampMs, String reason) {}
     }
 
+    /** A drain waits behind the fetch that the previous one has left in flight. */
+    private static final int DRAIN_WAIT_MS = 500;
+
     private final Topic<T> topic;
     private RecordDecoder<T> decoder;
     private final LogReader reader;
 
+    /** Opens a tail that may be drained repeatedly. */
     public EventTail(KafkaAccess kafka, Topic<T> topic, From from) {
+        this(kafka, topic, from, DRAIN_WAIT_MS);
+    }
+
+    /**
+     * Opens a tail for at most one {@link #drain} and then {@link #run}. It sends few requests
+     * while the topic is idle.
+     */
+    public static <T> EventTail<T> following(KafkaAccess kafka, Topic<T> topic, From from) {
+        return new EventTail<>(kafka, topic, from, KafkaAccess.FOLLOW_WAIT_MS);
+    }
+
+    private EventTail(KafkaAccess kafka, Topic<T> topic, From from, int fetchWaitMs) {
         this.topic = topic;
 
         this.reader =
@@ -52,7 +68,7 @@ public final class EventTail<T> implements AutoCloseable {
                                 "auto.offset.reset",
                                 from == From.NOW ? "latest" : "earliest",
                                 "fetch.max.wait.ms",
-                                500));
+                                fetchWaitMs));
         this.decoder = RecordDecoder.lenient(topic, () -> reader.assignment().size());
         try {
             seekToStart(from);

@@ -21,7 +21,7 @@ public final class IntegrityView implements AutoCloseable {
      * @throws org.apache.kafka.common.KafkaException if no broker responds
      */
     public IntegrityView(KafkaAccess kafka, Consumer<IntegrityState> listener) {
-        tail = new EventTail<>(kafka, Topics.LOG_INTEGRITY, EventTail.From.BEGINNING);
+        tail = EventTail.following(kafka, Topics.LOG_INTEGRITY, EventTail.From.BEGINNING);
         try {
             state = drain(tail);
         } catch (RuntimeException e) {

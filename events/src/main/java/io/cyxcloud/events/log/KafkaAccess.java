@@ -25,6 +25,13 @@ public record KafkaAccess(
     static final int SESSION_MS = 10_000;
 
     /**
+     * How long a broker holds the fetch of a consumer that only follows a topic. A record ends the
+     * wait at once, but any other request of that consumer waits behind the fetch. It must stay
+     * below the shortest request timeout.
+     */
+    static final int FOLLOW_WAIT_MS = 3_000;
+
+    /**
      * Defaults that let a client fail over from a frozen, partitioned or powered-off broker. For
      * metadata requests, a client prefers a connection in progress to opening a new one. With
      * Kafka's defaults it is always reconnecting to the dead broker by the time it retries. These
@@ -71,6 +78,7 @@ public record KafkaAccess(
     /** Returns the client properties, with {@code overrides} taking precedence. */
     public Properties with(Map<String, ?> overrides) {
         Map<String, Object> all = new HashMap<>(DEFAULTS);
+        all.put("enable.metrics.push", "false"); // saves a request and a timer per client
         all.putAll(properties);
         all.put("bootstrap.servers", bootstrapServers);
         all.putAll(overrides);
@@ -107,6 +115,7 @@ public record KafkaAccess(
         all.put("group.id", TopicPrefix.add(group));
         all.put("auto.offset.reset", "earliest");
         all.put("session.timeout.ms", SESSION_MS);
+        all.put("fetch.max.wait.ms", FOLLOW_WAIT_MS);
         // Each rebalance revokes all partitions, so positions reset to the committed offsets.
         all.put("partition.assignment.strategy", RangeAssignor.class.getName());
         all.putAll(overrides);

@@ -40,6 +40,7 @@ public final class LogReader implements AutoCloseable {
     static final Duration CLOSE_TIMEOUT = Duration.ofMillis(20);
 
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration FOLLOW_POLL_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
     private final Consumer<byte[], byte[]> consumer;
@@ -164,8 +165,12 @@ public final class LogReader implements AutoCloseable {
 
     /** Returns the next records, or none after half a second. */
     public ConsumerRecords<byte[], byte[]> nextBatch() {
+        return nextBatch(POLL_TIMEOUT);
+    }
+
+    private ConsumerRecords<byte[], byte[]> nextBatch(Duration timeout) {
         try {
-            return consumer.poll(POLL_TIMEOUT);
+            return consumer.poll(timeout);
         } catch (OffsetOutOfRangeException e) {
             if (fallback == null) {
                 throw e;
@@ -188,7 +193,7 @@ public final class LogReader implements AutoCloseable {
     public void follow(Sink sink) {
         try {
             while (!stopped) {
-                nextBatch().forEach(sink::accept);
+                nextBatch(FOLLOW_POLL_TIMEOUT).forEach(sink::accept);
             }
         } catch (WakeupException e) {
             if (!stopped) {

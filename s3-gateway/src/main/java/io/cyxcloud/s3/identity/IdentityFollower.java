@@ -84,7 +84,7 @@ public final class IdentityFollower implements AutoCloseable {
 
     private void read() {
         EventTail<IdentityEvent> reading =
-                new EventTail<>(kafka, Topics.IDENTITY_EVENTS, EventTail.From.BEGINNING)
+                EventTail.following(kafka, Topics.IDENTITY_EVENTS, EventTail.From.BEGINNING)
                         .requireComplete();
         try {
             synchronized (this) {

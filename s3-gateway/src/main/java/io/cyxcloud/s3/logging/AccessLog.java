@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,10 @@ public final class AccessLog implements RequestListener, AutoCloseable {
 
     private static final Duration CLOSE_MAX = Duration.ofSeconds(3);
 
-    /** The queue is drained at this interval, so that a request never has to wake the writer. */
+    /**
+     * The queue is drained at this interval, so that only the first request after a pause wakes the
+     * writer.
+     */
     private static final long DRAIN_INTERVAL_MS = 100;
 
     private final BlockingQueue<AccessRecord> queue = new ArrayBlockingQueue<>(QUEUED_MAX);
@@ -40,6 +44,7 @@ public final class AccessLog implements RequestListener, AutoCloseable {
     private final LongAdder lost = new LongAdder();
     private final Thread writer;
     private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile boolean idle;
 
     /** Starts an access log. Does not take ownership of the event log. */
     public static AccessLog of(EventLog log) {
@@ -61,6 +66,8 @@ public final class AccessLog implements RequestListener, AutoCloseable {
     public void onCompleted(AccessRecord request) {
         if (!queue.offer(request)) {
             lost.increment();
+        } else if (idle) {
+            LockSupport.unpark(writer);
         }
     }
 
@@ -78,6 +85,7 @@ public final class AccessLog implements RequestListener, AutoCloseable {
     @Override
     public void close() {
         closed.countDown();
+        LockSupport.unpark(writer);
         try {
             if (!writer.join(CLOSE_MAX)) {
                 writer.interrupt();
@@ -91,6 +99,11 @@ public final class AccessLog implements RequestListener, AutoCloseable {
     private void run() {
         try {
             for (boolean last = false; !last; ) {
+                idle = true;
+                if (queue.isEmpty() && closed.getCount() > 0) {
+                    LockSupport.park(this);
+                }
+                idle = false;
                 last = closed.await(DRAIN_INTERVAL_MS, TimeUnit.MILLISECONDS);
                 for (AccessRecord next = take(); next != null; next = take()) {
                     var _ =

@@ -5,6 +5,7 @@ import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.server.config.CyxConfig;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,9 +26,14 @@ public final class BrokerDiskGate implements AutoCloseable {
 
     private static final Duration POLL_AFTER_FAILURE = Duration.ofSeconds(5);
 
+    /** Applies after as long without a write, and ends with the next write. */
+    private static final Duration POLL_WHEN_IDLE = Duration.ofSeconds(15);
+
     private final BrokerDisks disks;
     private final Thread thread;
     private volatile @Nullable BrokerDisk full;
+    private volatile boolean used;
+    private volatile boolean idle;
     private boolean failing; // confined to the polling thread
 
     /** Polls once, so that a restarted gateway does not accept writes on a full disk. */
@@ -51,6 +57,12 @@ public final class BrokerDiskGate implements AutoCloseable {
      * @throws IngestException {@code STORAGE_FULL} while a broker's disk is full
      */
     public void admit() {
+        if (!used) {
+            used = true;
+            if (idle) {
+                LockSupport.unpark(thread);
+            }
+        }
         BrokerDisk disk = full;
         if (disk != null) {
             // The directory's path is for operators, not for S3 clients.
@@ -65,12 +77,30 @@ public final class BrokerDiskGate implements AutoCloseable {
     private void run() {
         try {
             Duration pause = POLL_WHEN_LOW;
+            long usedNs = System.nanoTime();
             while (true) {
                 Thread.sleep(pause);
+                if (used || !pause.equals(POLL)) {
+                    used = false;
+                    usedNs = System.nanoTime();
+                } else if (System.nanoTime() - usedNs > POLL_WHEN_IDLE.toNanos()) {
+                    awaitWrite();
+                }
                 pause = poll();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // closed
+        }
+    }
+
+    private void awaitWrite() throws InterruptedException {
+        idle = true;
+        if (!used) {
+            LockSupport.parkNanos(this, POLL_WHEN_IDLE.toNanos());
+        }
+        idle = false;
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
         }
     }
 

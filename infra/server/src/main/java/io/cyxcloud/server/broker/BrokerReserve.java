@@ -21,6 +21,11 @@ import org.slf4j.LoggerFactory;
 final class BrokerReserve implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerReserve.class);
     private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration POLL_WITH_AMPLE_SPACE = Duration.ofSeconds(2);
+
+    /** More than a disk writes between two such polls. */
+    private static final long AMPLE_BYTES = 8L << 30;
+
     private static final Duration START_POLL = Duration.ofSeconds(1);
     private static final int START_POLLS_PER_MESSAGE = 30;
     private static final long RESERVE_BYTES_MAX = 128L << 20;
@@ -90,7 +95,8 @@ final class BrokerReserve implements AutoCloseable {
                 LOG.debug("could not read the free space of {}", directory, e);
             }
             try {
-                Thread.sleep(POLL);
+                Thread.sleep(
+                        freeBefore > freeBytesMin + AMPLE_BYTES ? POLL_WITH_AMPLE_SPACE : POLL);
             } catch (InterruptedException e) {
                 return; // closed
             }

@@ -16,6 +16,7 @@ import io.cyxcloud.server.status.core.NodeStatus;
 import io.cyxcloud.server.status.core.RedundancySummary;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -24,14 +25,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Polls the cluster status on its own thread, and keeps the latest status and one hour of samples.
- * It polls every two seconds while the status is being read, and otherwise only as often as the
- * metrics and plots need. If a poll fails, the failure is the status until the next poll.
- * Thread-safe.
+ * It polls every two seconds while the status is being read, every ten while the metrics are being
+ * scraped, and otherwise once a minute, for the plots. If a poll fails, the failure is the status
+ * until the next poll. Thread-safe.
  */
 public final class StatusPoller implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StatusPoller.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
-    private static final Duration UNWATCHED_POLL_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration SCRAPED_POLL_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration UNWATCHED_POLL_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration SCRAPED_FOR = Duration.ofMinutes(5);
     private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
@@ -40,7 +43,8 @@ public final class StatusPoller implements AutoCloseable {
     private final SampleHistory history = new SampleHistory();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
-    private volatile boolean watched = true;
+    private final Semaphore demand = new Semaphore(0);
+    private volatile long scrapedNs = System.nanoTime() - SCRAPED_FOR.toNanos();
     private volatile ObjectNode status =
             StatusJson.of(
                     HealthVerdict.unreachable("the console is waiting for its first status poll"));
@@ -53,12 +57,13 @@ public final class StatusPoller implements AutoCloseable {
     public StatusPoller(CyxConfig config, ClusterMeters meters) {
         this.config = config;
         this.meters = meters;
+        meters.onScrape(this::onScrape);
         this.thread = Thread.ofPlatform().daemon().name("console-pulse").start(this::run);
     }
 
     /** Returns the latest status. Callers must not modify it. */
     public ObjectNode status() {
-        watched = true;
+        demand.release();
         return status;
     }
 
@@ -89,6 +94,7 @@ public final class StatusPoller implements AutoCloseable {
     @Override
     public void close() {
         closed.countDown();
+        demand.release();
         try {
             thread.join(STOP_TIMEOUT);
         } catch (InterruptedException e) {
@@ -117,19 +123,27 @@ public final class StatusPoller implements AutoCloseable {
 
     private boolean awaitCloseOrNextPoll() {
         try {
-            for (long i = UNWATCHED_POLL_INTERVAL.dividedBy(POLL_INTERVAL); i > 0; i--) {
-                if (closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-                    return true;
-                }
-                if (watched) {
-                    watched = false;
-                    break;
-                }
+            if (closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                return true;
             }
-            return false;
+            boolean isScraped = System.nanoTime() - scrapedNs < SCRAPED_FOR.toNanos();
+            Duration interval = isScraped ? SCRAPED_POLL_INTERVAL : UNWATCHED_POLL_INTERVAL;
+            var _ =
+                    demand.tryAcquire(
+                            interval.minus(POLL_INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
+            demand.drainPermits();
+            return closed.getCount() == 0;
         } catch (InterruptedException e) {
             return true;
         }
+    }
+
+    private void onScrape() {
+        long nowNs = System.nanoTime();
+        if (nowNs - scrapedNs >= SCRAPED_FOR.toNanos()) {
+            demand.release();
+        }
+        scrapedNs = nowNs;
     }
 
     private void poll(ClusterStatusReader watch) {

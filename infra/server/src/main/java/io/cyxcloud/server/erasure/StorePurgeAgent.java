@@ -127,7 +127,7 @@ public final class StorePurgeAgent implements AutoCloseable {
     }
 
     private void followOnce() {
-        var opened = new EventTail<>(kafka, Topics.ERASURES, EventTail.From.BEGINNING);
+        var opened = EventTail.following(kafka, Topics.ERASURES, EventTail.From.BEGINNING);
         PurgeState[] folded = {PurgeState.INITIAL};
         try {
             opened.drain((at, _, event) -> folded[0] = folded[0].apply(at.offset(), event));

@@ -28,8 +28,10 @@ public final class ClusterMeters {
     private final MultiGauge nodeCapacity;
     private volatile HealthVerdict.State state = HealthVerdict.State.UNAVAILABLE;
     private volatile @Nullable ClusterStatus latest;
+    private volatile Runnable scrapeListener = () -> {};
 
     public ClusterMeters(MeterGroup group) {
+        group.beforeScrape(() -> scrapeListener.run());
         group.gauge(Metric.CLUSTER_STATE, () -> state.exitStatus());
         this.chunks = group.multiGauge(Metric.CLUSTER_CHUNKS);
         this.nodes = group.multiGauge(Metric.CLUSTER_NODES);
@@ -64,6 +66,11 @@ public final class ClusterMeters {
                         status.stored() == null
                                 ? Double.NaN
                                 : (double) status.stored().sizeBytes());
+    }
+
+    /** Sets the listener that runs before each scrape. It must not block. */
+    public void onScrape(Runnable listener) {
+        scrapeListener = listener;
     }
 
     /** Updates the metrics from a status poll. */

@@ -28,7 +28,7 @@ public final class ClusterView implements AutoCloseable {
 
     /** Reads the existing maps, then starts tailing the topic. */
     public ClusterView(KafkaAccess kafka) {
-        this.tail = new EventTail<>(kafka, Topics.CLUSTER_MAP, EventTail.From.BEGINNING);
+        this.tail = EventTail.following(kafka, Topics.CLUSTER_MAP, EventTail.From.BEGINNING);
         tail.drain((_, _, read) -> accept(read));
         this.thread =
                 Thread.ofPlatform()

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.integrity;
 
 import io.cyxcloud.events.log.StreamsClients;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.runtime.LogEvidence;
 import io.cyxcloud.placement.runtime.SourceSeek;
 import io.cyxcloud.placement.store.live.ChangelogWrites;
@@ -12,8 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -87,16 +90,19 @@ public final class FoldClients extends StreamsClients implements SourceSeek {
     @Override
     public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
         ChangelogWrites writes = new ChangelogWrites(stores);
+        OffsetCommits commits = new OffsetCommits(Topics.HEARTBEATS.name());
         return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer()) {
             @Override
             public void beginTransaction() {
                 super.beginTransaction();
                 writes.onBegin();
+                commits.onBegin();
             }
 
             @Override
             public Future<RecordMetadata> send(
                     ProducerRecord<byte[], byte[]> record, Callback callback) {
+                commits.onSend();
                 if (record.partition() == null) {
                     return super.send(record, callback);
                 }
@@ -106,9 +112,18 @@ public final class FoldClients extends StreamsClients implements SourceSeek {
             }
 
             @Override
+            public void sendOffsetsToTransaction(
+                    Map<TopicPartition, OffsetAndMetadata> offsets, ConsumerGroupMetadata group) {
+                if (commits.include(offsets, System.nanoTime())) {
+                    super.sendOffsetsToTransaction(offsets, group);
+                }
+            }
+
+            @Override
             public void commitTransaction() {
                 super.commitTransaction();
                 writes.onCommitted();
+                commits.onCommitted();
             }
         };
     }

@@ -18,11 +18,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.CloseOptions.GroupMembershipOperation;
 import org.apache.kafka.streams.KafkaStreams;
@@ -42,8 +44,14 @@ final class FoldSupervisor implements AutoCloseable {
      */
     private static final String GENERATION_FILE = "generation";
 
-    private static final Duration STEP_EVERY = Duration.ofMillis(250);
+    private static final Duration STEP_EVERY = Duration.ofMillis(500);
     private static final Duration CHECK_EVERY = Duration.ofSeconds(5);
+
+    /** After this many checks without new evidence or a failure, most checks are skipped. */
+    private static final int QUIET_CHECKS_MIN = 4;
+
+    private static final int QUIET_CHECKS_PER_RUN = 6;
+
     private static final Duration STOP_MAX = Duration.ofSeconds(15);
     private static final Logger LOG = LoggerFactory.getLogger(FoldSupervisor.class);
 
@@ -63,6 +71,8 @@ final class FoldSupervisor implements AutoCloseable {
     private @Nullable LogMonitor monitor;
     private long generation;
     private long nextCheckNs;
+    private List<Map<TopicPartition, ?>> checkedEvidence = List.of();
+    private long quietChecks;
     private boolean published;
     private String lastFailure = "";
 
@@ -168,10 +178,23 @@ final class FoldSupervisor implements AutoCloseable {
         }
         if (System.nanoTime() - nextCheckNs >= 0) {
             nextCheckNs = System.nanoTime() + CHECK_EVERY.toNanos();
-            monitor.checkAll();
-            lastFailure = "";
+            if (isCheckNeeded()) {
+                monitor.checkAll();
+                lastFailure = "";
+            }
         }
         monitor.checkOpenedTasks();
+    }
+
+    /** Folds that neither read nor write cannot delete anything, so a loss is less urgent. */
+    private boolean isCheckNeeded() {
+        List<Map<TopicPartition, ?>> current =
+                List.of(evidence.consumed(), evidence.acknowledged());
+        boolean isQuiet =
+                current.equals(checkedEvidence) && lastFailure.isEmpty() && problem().isEmpty();
+        checkedEvidence = current;
+        quietChecks = isQuiet ? quietChecks + 1 : 0;
+        return quietChecks < QUIET_CHECKS_MIN || quietChecks % QUIET_CHECKS_PER_RUN == 0;
     }
 
     /** Makes this instance match the cluster's state. */

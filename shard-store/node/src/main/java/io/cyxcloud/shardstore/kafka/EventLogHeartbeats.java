@@ -46,7 +46,7 @@ public final class EventLogHeartbeats implements HeartbeatSource, AutoCloseable 
     }
 
     private EventTail<Heartbeat> open() {
-        return new EventTail<>(kafka, Topics.HEARTBEATS, EventTail.From.NOW);
+        return EventTail.following(kafka, Topics.HEARTBEATS, EventTail.From.NOW);
     }
 
     private void run(EventTail<Heartbeat> first) {

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Provides cheap timeouts for calls that almost always complete early. A timer per call would wake
@@ -18,8 +19,14 @@ final class CoarseTimeouts {
 
     private static final Set<Wait> WAITING = ConcurrentHashMap.newKeySet();
 
+    private static final Thread THREAD =
+            Thread.ofPlatform().daemon().name("late-waits").unstarted(CoarseTimeouts::run);
+
+    /** Set by the thread before it checks for waits and parks, so that no wait is missed. */
+    private static volatile boolean parked;
+
     static {
-        Thread.ofPlatform().daemon().name("late-waits").start(CoarseTimeouts::run);
+        THREAD.start();
     }
 
     private record Wait(CompletableFuture<?> copy, long untilNs) {}
@@ -41,6 +48,9 @@ final class CoarseTimeouts {
         CompletableFuture<T> copy = future.copy();
         Wait wait = new Wait(copy, System.nanoTime() + withinNs);
         WAITING.add(wait);
+        if (parked) {
+            LockSupport.unpark(THREAD);
+        }
         try {
             return copy.get();
         } catch (ExecutionException e) {
@@ -55,6 +65,11 @@ final class CoarseTimeouts {
 
     private static void run() {
         while (true) {
+            parked = true;
+            if (WAITING.isEmpty()) {
+                LockSupport.park();
+            }
+            parked = false;
             try {
                 Thread.sleep(RESOLUTION_MS);
             } catch (InterruptedException e) {

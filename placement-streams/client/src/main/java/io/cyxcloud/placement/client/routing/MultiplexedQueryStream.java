@@ -132,7 +132,18 @@ final class MultiplexedQueryStream {
         return response;
     }
 
+    private void startTimer() {
+        if (!timerStarted) {
+            timerStarted = true;
+            var _ = vertx.setTimer(TIMEOUT_CHECK_INTERVAL_MS, _ -> abortExpired());
+        }
+    }
+
     private void abortExpired() {
+        timerStarted = false;
+        if (!waiting.isEmpty()) {
+            startTimer();
+        }
         long nowNs = System.nanoTime();
         if (waiting.values().removeIf(pending -> pending.abortIfExpired(nowNs))) {
             closeIfSilent();
@@ -156,10 +167,7 @@ final class MultiplexedQueryStream {
     }
 
     private void send(Buffer frames) {
-        if (!timerStarted) {
-            timerStarted = true;
-            var _ = vertx.setPeriodic(TIMEOUT_CHECK_INTERVAL_MS, _ -> abortExpired());
-        }
+        startTimer();
         HttpClientRequest current = open;
         if (current == null) {
             unsent.add(frames);
