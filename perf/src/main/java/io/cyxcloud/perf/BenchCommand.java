@@ -1,6 +1,7 @@
 package io.cyxcloud.perf;
 
 import io.cyxcloud.perf.compare.BenchCompareCommand;
+import io.cyxcloud.perf.compare.BenchFootprintCommand;
 import io.cyxcloud.perf.compare.BenchRestartCommand;
 import io.cyxcloud.perf.disk.BenchStoreCommand;
 import io.cyxcloud.perf.fold.BenchFoldCommand;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Command;
             BenchS3Command.class,
             BenchCompareCommand.class,
             BenchRestartCommand.class,
+            BenchFootprintCommand.class,
             BenchKernelsCommand.class,
             BenchTransportCommand.class,
             BenchStoreCommand.class,

@@ -3,6 +3,7 @@ package io.cyxcloud.perf.compare;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,11 +64,7 @@ record Checkout(String name, Path home) implements Product {
 
     @Override
     public Server start(Layout layout, Path directory) throws IOException, InterruptedException {
-        ProcessBuilder builder =
-                new ProcessBuilder(command(layout, directory)).directory(directory.toFile());
-        builder.environment()
-                .keySet()
-                .removeIf(key -> key.startsWith("CYXCLOUD_") && !key.equals(JAVA_OPTIONS));
+        ProcessBuilder builder = isolated(command(layout, directory), directory);
         ServerProcess process = new ServerProcess(name, builder, directory.resolve("output"));
         try {
             process.await(() -> process.output().contains("Ready in"));
@@ -84,6 +81,51 @@ record Checkout(String name, Path home) implements Product {
             process.close();
             throw e;
         }
+    }
+
+    /** Prepares a command that runs in a directory, without settings from the environment. */
+    static ProcessBuilder isolated(List<String> command, Path directory) {
+        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
+        builder.environment()
+                .keySet()
+                .removeIf(key ->
+                        key.equals("AWS_ENDPOINT_URL")
+                                || (key.startsWith("CYXCLOUD_") && !key.equals(JAVA_OPTIONS)));
+        return builder;
+    }
+
+    /**
+     * Starts {@code cyxcloud server} on four directories, of which the first is {@link #data}, and
+     * returns once it is ready.
+     */
+    Server startServer(Path directory) throws IOException, InterruptedException {
+        List<String> command =
+                new ArrayList<>(List.of(launcher(), "server", "--address", "127.0.0.1"));
+        int port;
+        try (ServerSocket s3 = new ServerSocket(0);
+                ServerSocket console = new ServerSocket(0)) {
+            port = s3.getLocalPort();
+            command.addAll(List.of("--port=" + port, "--console-port=" + console.getLocalPort()));
+        }
+        for (String suffix : List.of("", "2", "3", "4")) {
+            command.add(Files.createDirectories(Path.of(data(directory) + suffix)).toString());
+        }
+        AwsBasicCredentials root = AwsBasicCredentials.create("benchmark", "benchmark-secret");
+        ProcessBuilder builder = isolated(command, directory);
+        builder.environment().put("CYXCLOUD_ROOT_ACCESS_KEY", root.accessKeyId());
+        builder.environment().put("CYXCLOUD_ROOT_SECRET_KEY", root.secretAccessKey());
+        ServerProcess process = new ServerProcess(name, builder, directory.resolve("output"));
+        try {
+            process.await(() -> process.output().contains("Ready"));
+            return new Server(URI.create("http://127.0.0.1:" + port), root, process);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            process.close();
+            throw e;
+        }
+    }
+
+    String launcher() {
+        return home.resolve(LAUNCHER).toString();
     }
 
     /** Kills one node in each of the first datacenters. */
@@ -104,8 +146,7 @@ record Checkout(String name, Path home) implements Product {
      */
     double restoreSeconds(long objectCount, Path parent, Consumer<String> progress)
             throws IOException, InterruptedException {
-        List<String> command =
-                new ArrayList<>(List.of(home.resolve(LAUNCHER).toString(), "bench", "metadata"));
+        List<String> command = new ArrayList<>(List.of(launcher(), "bench", "metadata"));
         command.addAll(List.of("--restore", "--keys=" + objectCount, "--loads=LOOK_UPS"));
         command.addAll(List.of("--lookups=1", "--rounds=1", "--seconds=1", "--warmup-seconds=1"));
         Path output = Files.createTempFile(parent, "cyxcloud-restore", ".log");
@@ -132,7 +173,7 @@ record Checkout(String name, Path home) implements Product {
     }
 
     private List<String> command(Layout layout, Path directory) {
-        List<String> command = new ArrayList<>(List.of(home.resolve(LAUNCHER).toString(), "dev"));
+        List<String> command = new ArrayList<>(List.of(launcher(), "dev"));
         command.addAll(List.of("--data", data(directory).toString(), "--no-restart"));
         PORTS.forEach(port -> command.addAll(List.of("--set", port + "=0")));
         if (layout == Layout.PROCESSES) {

@@ -19,6 +19,7 @@ final class ServerProcess implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(15);
 
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final int OUTPUT_CHARS_SHOWN_MAX = 2_000;
 
@@ -85,6 +86,20 @@ final class ServerProcess implements AutoCloseable {
         double seconds = ProcessTable.read().cpuSecondsOf(List.of(process.pid()));
         requireAlive();
         return seconds;
+    }
+
+    /** Returns the resident memory of the process tree. */
+    long residentBytes() {
+        return ProcessTable.read().residentBytesOf(List.of(process.pid()));
+    }
+
+    /** Stops the server with SIGTERM, and waits until it has exited. */
+    void stop() throws IOException, InterruptedException {
+        process.destroy();
+        if (!process.waitFor(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+            throw failure("did not stop within " + STOP_TIMEOUT.toSeconds() + " s");
+        }
+        close();
     }
 
     /** Returns an error that includes the end of the server's output. */
