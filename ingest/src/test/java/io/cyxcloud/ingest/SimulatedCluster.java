@@ -95,6 +95,10 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
 
     private final Map<NodeId, Map<ShardId, Stored>> content = new ConcurrentHashMap<>();
     private final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
+
+    /** The current generation of each re-encoded stream. */
+    final Map<StreamId, Integer> generations = new ConcurrentHashMap<>();
+
     private final Random random;
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
 
@@ -328,13 +332,14 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     @Override
     public List<ChunkLocation> locate(StreamId stream, int firstChunk, int chunkCount) {
         locateCount.incrementAndGet();
+        int first = firstChunk + ChunkId.of(stream, generations.getOrDefault(stream, 0), 0).index();
         List<ChunkLocation> found = new ArrayList<>();
         List<PlacementEvent> log = List.copyOf(placements);
         for (PlacementEvent event : log) {
             if (event instanceof ChunkPlaced placed
                     && placed.chunk().stream().equals(stream)
-                    && placed.chunk().index() >= firstChunk
-                    && placed.chunk().index() < firstChunk + chunkCount) {
+                    && placed.chunk().index() >= first
+                    && placed.chunk().index() < first + chunkCount) {
                 found.add(location(placed, log));
             }
         }

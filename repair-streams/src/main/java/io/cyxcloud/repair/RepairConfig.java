@@ -6,6 +6,7 @@ import io.cyxcloud.repair.core.RepairBudget;
 import io.cyxcloud.repair.core.RepairLimits;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
 import io.cyxcloud.repair.core.pace.ThrottleLimits;
+import io.cyxcloud.repair.core.reencode.ReencodeLimits;
 import java.nio.file.Path;
 
 /**
@@ -19,6 +20,7 @@ import java.nio.file.Path;
  * @param budget limits on the in-flight repairs that this process schedules
  * @param throttle how far repair and rebalancing are throttled in favor of gateway reads
  * @param balance thresholds and rate limits of rebalancing
+ * @param reencode timing and budget of re-encoding
  * @param dataPath the agent's memory and hedging settings
  */
 public record RepairConfig(
@@ -29,6 +31,7 @@ public record RepairConfig(
         RepairBudget budget,
         ThrottleLimits throttle,
         BalanceLimits balance,
+        ReencodeLimits reencode,
         IngestConfig dataPath) {
     /** Allows eight concurrent rebuilds, each with one window of 14 shards in memory. */
     private static final IngestConfig SMALL =
@@ -52,7 +55,8 @@ public record RepairConfig(
                 RepairLimits.DEFAULT,
                 RepairBudget.DEFAULT,
                 ThrottleLimits.DEFAULT,
-                BalanceLimits.DEFAULT);
+                BalanceLimits.DEFAULT,
+                ReencodeLimits.DEFAULT);
     }
 
     public static RepairConfig of(
@@ -60,7 +64,8 @@ public record RepairConfig(
             RepairLimits limits,
             RepairBudget budget,
             ThrottleLimits throttle,
-            BalanceLimits balance) {
-        return new RepairConfig(stateDir, 1, 8, limits, budget, throttle, balance, SMALL);
+            BalanceLimits balance,
+            ReencodeLimits reencode) {
+        return new RepairConfig(stateDir, 1, 8, limits, budget, throttle, balance, reencode, SMALL);
     }
 }

@@ -13,8 +13,10 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.ingest.DataPath;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.api.ShardRebuilder;
+import io.cyxcloud.ingest.rebuild.ChunkReencoder;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.repair.agent.ObservedRebuilder;
 import io.cyxcloud.repair.agent.RepairAgent;
 import io.cyxcloud.repair.agent.RepairExecutor;
@@ -22,6 +24,8 @@ import io.cyxcloud.repair.agent.RepairListener;
 import io.cyxcloud.repair.balance.HeldChunks;
 import io.cyxcloud.repair.balance.RebalanceLeader;
 import io.cyxcloud.repair.core.RepairLoad;
+import io.cyxcloud.repair.reencode.Reencoder;
+import io.cyxcloud.repair.reencode.StreamReencoder;
 import io.cyxcloud.repair.streams.RepairTopology;
 import io.cyxcloud.repair.streams.SmallRocksDb;
 import java.time.Duration;
@@ -40,8 +44,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A repair process. It runs the decider as a Kafka Streams application, a repair agent and, if
- * elected, the rebalancer. Any number of processes share the work. Does not own the log, the
- * directory or the transport. Thread-safe.
+ * elected, the rebalancer and the re-encoder. Any number of processes share the work. Does not own
+ * the log, the directory or the transport. Thread-safe.
  */
 public final class RepairService implements AutoCloseable {
     public static final String APPLICATION_ID = "cyx-repair";
@@ -84,7 +88,7 @@ public final class RepairService implements AutoCloseable {
      * Starts the service. Repairs begin once the decider's partitions are assigned. The topics must
      * exist.
      *
-     * @param chunks lists the chunks on each node, for rebalancing
+     * @param metadata lists the chunks to rebalance and to re-encode
      * @param map supplies the latest cluster map
      * @param listener notified of rebuilt and copied shards
      */
@@ -93,7 +97,7 @@ public final class RepairService implements AutoCloseable {
             KafkaAccess kafka,
             EventLog log,
             ChunkDirectory directory,
-            HeldChunks chunks,
+            Metadata metadata,
             Supplier<ClusterMap> map,
             ShardTransport transport,
             RepairListener listener) {
@@ -125,8 +129,26 @@ public final class RepairService implements AutoCloseable {
         streams.start();
         try {
             RepairAgent agent = new RepairAgent(kafka, work, config.repairsInFlightMax());
+            DataPathLog events = DataPathLog.of(log);
+            var copier =
+                    new ChunkReencoder(config.dataPath(), directory, transport, events, REPORTER);
+            var reencoder =
+                    new Reencoder(
+                            config.reencode(),
+                            metadata,
+                            new StreamReencoder(
+                                    metadata, copier, events, config.reencode().keepOldMs()),
+                            map,
+                            throttle);
             RebalanceLeader rebalance =
-                    RebalanceLeader.start(config.balance(), kafka, log, chunks, map, throttle);
+                    RebalanceLeader.start(
+                            config.balance(),
+                            kafka,
+                            log,
+                            HeldChunks.of(metadata),
+                            map,
+                            throttle,
+                            reencoder);
             return new RepairService(throttle, streams, backoff, agent, rebalance);
         } catch (RuntimeException e) {
             streams.close(Duration.ZERO);

@@ -108,6 +108,59 @@ public sealed interface PlacementEvent {
         }
     }
 
+    /** A step in re-encoding a stream, which stores its chunks again as a new generation. */
+    sealed interface Reencoding extends PlacementEvent {
+        StreamId stream();
+
+        int generation();
+
+        /** Returns the first chunk of the new generation. */
+        @Override
+        default ChunkId chunk() {
+            return ChunkId.of(stream(), generation(), 0);
+        }
+
+        private static void checkGeneration(int generation) {
+            if (generation < 1 || generation > ChunkId.GENERATION_MAX) {
+                throw new IllegalArgumentException(
+                        "generation " + generation + ": expected 1.." + ChunkId.GENERATION_MAX);
+            }
+        }
+    }
+
+    /**
+     * A writer claims a generation, which abandons any unfinished one. Ignored unless the
+     * generation is higher than all that were claimed before.
+     *
+     * @param claim a random number other than 0, by which the writer recognizes that it has won
+     * @param atMs estimated log time
+     */
+    record ReencodingStarted(StreamId stream, int generation, long claim, long atMs)
+            implements Reencoding {
+        public ReencodingStarted {
+            Reencoding.checkGeneration(generation);
+            if (claim == 0) {
+                throw new IllegalArgumentException("a claim must not be 0");
+            }
+        }
+    }
+
+    /**
+     * The writer has finished with its generation. Ignored unless that is the open claim.
+     *
+     * @param complete whether all new chunks are durable and replace the current ones; otherwise
+     *     the new ones are abandoned
+     * @param atMs estimated log time
+     * @param keepMs how long the shards of the replaced or abandoned chunks are kept
+     */
+    record ReencodingEnded(
+            StreamId stream, int generation, boolean complete, long atMs, long keepMs)
+            implements Reencoding {
+        public ReencodingEnded {
+            Reencoding.checkGeneration(generation);
+        }
+    }
+
     /** A shard push failed and was redirected to the next node in placement order. */
     record ShardRedirected(ShardId shard, NodeId from, NodeId to, long atMs)
             implements PlacementEvent {

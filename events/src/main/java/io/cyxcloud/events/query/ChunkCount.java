@@ -1,10 +1,8 @@
 package io.cyxcloud.events.query;
 
 /**
- * The number of chunks that share a storage class and a health state.
+ * The number of chunks that share a coding and a health state.
  *
- * @param storageClass name of the storage class
- * @param shardCount shards per chunk at full redundancy
  * @param availableCount available shards per chunk
  * @param lossesSurvived further shard losses that each chunk tolerates in the worst case; -1 if it
  *     is unreadable
@@ -14,14 +12,14 @@ package io.cyxcloud.events.query;
  * @param dataBytes total size of the chunks, excluding parity
  */
 public record ChunkCount(
-        String storageClass,
-        int shardCount,
+        ChunkCoding coding,
         int availableCount,
         int lossesSurvived,
         boolean settling,
         long chunkCount,
         long dataBytes) {
     public ChunkCount {
+        int shardCount = coding.scheme().totalShards();
         if (availableCount < 0 || availableCount > shardCount) {
             throw new IllegalArgumentException(
                     availableCount
@@ -29,5 +27,15 @@ public record ChunkCount(
                             + shardCount
                             + " shards");
         }
+    }
+
+    /** Returns the name of the storage class. */
+    public String storageClass() {
+        return coding.storageClass();
+    }
+
+    /** Returns the shards per chunk at full redundancy. */
+    public int shardCount() {
+        return coding.scheme().totalShards();
     }
 }

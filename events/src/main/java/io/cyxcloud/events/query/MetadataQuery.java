@@ -267,6 +267,26 @@ public sealed interface MetadataQuery {
         }
     }
 
+    /** A query of the re-encoder. */
+    sealed interface ReencodingQuery extends MetadataQuery {
+        @Override
+        default MetadataTable table() {
+            return MetadataTable.CHUNKS;
+        }
+    }
+
+    /**
+     * Requests one page of the partition's streams that have a chunk of some coding. Not
+     * linearizable.
+     *
+     * @param after cursor from the previous page; empty for the first page
+     */
+    record FindCodedStreams(int partition, ChunkCoding coding, Bytes after)
+            implements ReencodingQuery {}
+
+    /** Requests the state of a stream's re-encoding. */
+    record FindGenerations(int partition, StreamId stream) implements ReencodingQuery {}
+
     /** A query of the packer. A page has at most {@link #COUNT_MAX} items. */
     sealed interface RelocationQuery extends MetadataQuery {
         int COUNT_MAX = 1_000;

@@ -13,6 +13,7 @@ import io.cyxcloud.events.state.SettingRow;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.StreamId;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -137,6 +138,30 @@ public sealed interface MetadataResponse {
             versions = List.copyOf(versions);
         }
     }
+
+    /**
+     * One page of the streams that have a chunk of some coding. It may be empty although it has a
+     * cursor.
+     *
+     * @param next cursor for the next page; empty on the last page
+     */
+    record CodedStreamsResponse(List<StreamId> streams, Bytes next) implements MetadataResponse {
+        public CodedStreamsResponse {
+            streams = List.copyOf(streams);
+        }
+    }
+
+    /**
+     * The state of a stream's re-encoding.
+     *
+     * @param chunkCount chunks in each generation; 0 if the stream is unknown, uncommitted or being
+     *     deleted
+     * @param current the generation that readers use
+     * @param unused the lowest generation above all that are claimed or have a chunk
+     * @param claim the open claim; 0 if there is none
+     */
+    record GenerationsResponse(int chunkCount, boolean pack, int current, int unused, long claim)
+            implements MetadataResponse {}
 
     /**
      * One page of packs to compact, oldest first.

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodes all nodes in the stream's chunk rows, sorted, as stored in the node-to-stream index
  * @param deleteRoundCount consecutive rounds of delete commands sent for the remaining shards
  * @param pack totals of the members if the stream is a referenced pack; otherwise null
+ * @param reencoded null unless the stream was ever claimed for re-encoding
  */
 public record StreamRow(
         List<OwnerId> owners,
@@ -39,7 +40,8 @@ public record StreamRow(
         long dueMs,
         List<NodeId> nodes,
         int deleteRoundCount,
-        @Nullable PackRow pack) {
+        @Nullable PackRow pack,
+        @Nullable GenerationsRow reencoded) {
     public static final StreamRow EMPTY =
             new StreamRow(
                     List.of(),
@@ -54,6 +56,7 @@ public record StreamRow(
                     0,
                     List.of(),
                     0,
+                    null,
                     null);
 
     public StreamRow {
@@ -81,7 +84,30 @@ public record StreamRow(
                 dueMs,
                 nodes,
                 deleteRoundCount,
-                newPack);
+                newPack,
+                reencoded);
+    }
+
+    public GenerationsRow generations() {
+        return reencoded == null ? GenerationsRow.ORIGINAL : reencoded;
+    }
+
+    public StreamRow withGenerations(GenerationsRow value) {
+        return new StreamRow(
+                owners,
+                sources,
+                chunkCount,
+                leaseEndMs,
+                placed,
+                checkMs,
+                releasedMs,
+                phase,
+                nextChunk,
+                dueMs,
+                nodes,
+                deleteRoundCount,
+                pack,
+                value);
     }
 
     public StreamRow withNodes(List<NodeId> updatedNodes) {
@@ -106,7 +132,8 @@ public record StreamRow(
                 dueMs,
                 nodes,
                 deleteRoundCount,
-                pack);
+                pack,
+                reencoded);
     }
 
     private StreamRow with(long newDueMs, List<NodeId> newNodes) {
@@ -123,6 +150,7 @@ public record StreamRow(
                 newDueMs,
                 newNodes,
                 deleteRoundCount,
-                pack);
+                pack,
+                reencoded);
     }
 }

@@ -37,8 +37,9 @@ public interface ChunkDirectory {
     }
 
     /**
-     * Returns chunk locations in index order, omitting unknown chunks. Linearizable: includes every
-     * chunk whose placement was acknowledged before the call.
+     * Returns chunk locations in index order, omitting unknown chunks. Positions are looked up in
+     * the current generation; see {@link ChunkId}. Linearizable: includes every chunk whose
+     * placement was acknowledged before the call.
      */
     List<ChunkLocation> locate(StreamId stream, int firstChunk, int chunkCount);
 

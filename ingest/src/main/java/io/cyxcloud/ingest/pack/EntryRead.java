@@ -4,7 +4,6 @@ import static io.cyxcloud.ingest.core.ChunkPlan.SEGMENT_BYTES;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.object.ObjectBody;
-import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.ingest.api.BodySink;
 import io.cyxcloud.ingest.api.ChunkDirectory;
@@ -29,7 +28,7 @@ final class EntryRead implements ChunkReader.Verifier<ByteBuf> {
     private final PackDependencies parts;
     private final ChunkDirectory directory;
     private final ObjectBody.Packed body;
-    private final ChunkId chunk;
+
     private final EntryCipher cipher;
     private @Nullable ChunkLocation location;
     private int from;
@@ -40,7 +39,6 @@ final class EntryRead implements ChunkReader.Verifier<ByteBuf> {
         this.parts = parts;
         this.directory = directory;
         this.body = body;
-        this.chunk = new ChunkId(body.pack(), 0);
         this.cipher = new EntryCipher(key, body.key(), Math.toIntExact(body.lengthBytes()));
     }
 
@@ -62,19 +60,34 @@ final class EntryRead implements ChunkReader.Verifier<ByteBuf> {
         int offset = body.offsetBytes() + EntryCipher.segmentOffset(from);
         int length = cipher.encryptedBytes(from, to);
         if (location == null) {
-            int dataShards = body.shape().scheme().dataShards();
-            int shardBytes = body.shape().shardSizeBytes();
-            List<NodeInfo> nodes = parts.nodes().expected(chunk, body.shape());
+            PackNodes.Guess<NodeInfo> guess = parts.nodes().expected(body.pack(), body.shape());
             ByteBuf plain =
-                    nodes.size() == dataShards
-                            ? parts.reader().tryRead(chunk, nodes, shardBytes, offset, length, this)
-                            : null;
+                    guess == null
+                            ? null
+                            : parts.reader()
+                                    .tryRead(
+                                            guess.chunk(),
+                                            guess.nodes(),
+                                            guess.shardSizeBytes(),
+                                            offset,
+                                            length,
+                                            this);
             if (plain != null) {
                 return plain;
             }
             location = locate();
         }
-        return parts.reader().read(location, offset, length, this);
+        try {
+            return parts.reader().read(location, offset, length, this);
+        } catch (IngestException e) {
+            ChunkLocation current =
+                    e.kind() == IngestException.Kind.UNREADABLE ? locate() : location;
+            if (current.chunk().equals(location.chunk())) {
+                throw e;
+            }
+            location = current; // The pack was re-encoded since it was located.
+            return parts.reader().read(current, offset, length, this);
+        }
     }
 
     private ChunkLocation locate() {

@@ -8,6 +8,7 @@ import io.cyxcloud.events.object.PackShape;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.core.ChunkPlan;
+import io.cyxcloud.ingest.core.ChunkTail;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.LabelCipher;
 import io.cyxcloud.ingest.read.ChunkPieces;
@@ -47,8 +48,8 @@ public final class PackStore {
     /** The time within which the packer writes the bytes that it has read, unless it is stalled. */
     public static final Duration HOLD_MAX = Duration.ofSeconds(20);
 
-    private static final int FOOTER_BYTES = 16;
-    private static final int MAGIC = 0x43595850;
+    private static final int FOOTER_BYTES = ChunkTail.FOOTER_BYTES_MAX;
+    private static final int MAGIC = ChunkTail.PACK_MAGIC;
 
     private final ChunkWriter writer;
     private final ChunkReader reader;

@@ -55,7 +55,7 @@ final class ChunkLocator {
             batchEnd = chunk + count;
             directory
                     .locate(stream.stream(), chunk, count)
-                    .forEach(found -> batch.put(found.chunk().index(), found));
+                    .forEach(found -> batch.put(found.chunk().position(), found));
         }
         ChunkLocation location = batch.get(chunk);
         if (location == null) {

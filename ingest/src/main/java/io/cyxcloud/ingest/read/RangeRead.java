@@ -1,6 +1,7 @@
 package io.cyxcloud.ingest.read;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.ingest.api.BodySink;
 import io.cyxcloud.ingest.api.IngestConfig;
@@ -210,7 +211,19 @@ final class RangeRead {
         PlannedSlice planned = head.planned();
         ChunkSlice slice = planned.slice();
         int segment = ChunkGeometry.segmentOf(slice.from());
-        try (ChunkPieces pieces = await(planned, head.fetch())) {
+        ChunkPieces fetched;
+        try {
+            fetched = await(planned, head.fetch());
+        } catch (IngestException e) {
+            if (e.kind() != IngestException.Kind.UNREADABLE
+                    || !isReencoded(planned.sources().location().chunk())) {
+                throw e;
+            }
+            cancelPrefetches();
+            planRest();
+            return;
+        }
+        try (ChunkPieces pieces = fetched) {
             sink.onBackpressure(() -> releaseMemory(pieces));
             long startNs = System.nanoTime();
             segment = decryptor.decrypt(slice, pieces, segment, sink);
@@ -229,6 +242,12 @@ final class RangeRead {
         deliveredBytes += slice.to() - slice.from();
         prefetches.removeFirst();
         head.lease().close();
+    }
+
+    /** Returns whether a later generation has replaced the chunk since it was located. */
+    private boolean isReencoded(ChunkId chunk) {
+        return parts.directory().locate(chunk.stream(), chunk.position(), 1).stream()
+                .anyMatch(current -> current.chunk().generation() > chunk.generation());
     }
 
     private static int bytesBefore(int segment, ChunkSlice slice) {

@@ -101,6 +101,7 @@ public final class RepairExecutor {
         List<RepairEvent> events = new ArrayList<>();
         @Nullable ChunkLocation location =
                 directory.locate(chunk.stream(), chunk.index(), 1).stream()
+                        .filter(found -> found.chunk().equals(chunk))
                         .findFirst()
                         .orElse(null);
         for (ShardTarget target : command.targets()) {

@@ -45,12 +45,15 @@ public interface HeldChunks {
 
             @Override
             public Optional<ChunkLocation> locate(ChunkId chunk) {
-                return metadata.chunks(chunk.stream(), chunk.index(), 1).stream().findFirst();
+                return metadata.chunks(chunk.stream(), chunk.index(), 1).stream()
+                        .filter(found -> found.chunk().equals(chunk))
+                        .findFirst();
             }
 
             @Override
             public Optional<ChunkLocation> locateStale(ChunkId chunk) {
                 return metadata.staleOk().chunks(chunk.stream(), chunk.index(), 1).stream()
+                        .filter(found -> found.chunk().equals(chunk))
                         .findFirst();
             }
         };

@@ -14,6 +14,7 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
 import io.cyxcloud.repair.core.balance.InFlightMoves;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
+import io.cyxcloud.repair.reencode.Reencoder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the rebalancer while this process is the leader, which is the consumer group member assigned
- * the single heartbeat partition. A new leader first reads recent move orders from the log. Owns
- * its thread and consumer.
+ * Runs the rebalancer and the re-encoder while this process is the leader, which is the consumer
+ * group member assigned the single heartbeat partition. A new leader first reads recent move orders
+ * from the log. Owns its thread and consumer.
  *
  * <p>Two processes may briefly both act as leader. This exceeds a node's rate limit by one burst
  * and is otherwise harmless, because a chunk with a pending move is skipped.
@@ -50,10 +51,12 @@ public final class RebalanceLeader implements AutoCloseable {
 
     private final RecordDecoder<Heartbeat> decoder = RecordDecoder.lenient(Topics.HEARTBEATS);
     private final Rebalancer rebalancer;
+    private final Reencoder reencoder;
     private final KafkaAccess kafka;
     private final ConsumerLoop loop;
 
-    private RebalanceLeader(Rebalancer rebalancer, KafkaAccess kafka) {
+    private RebalanceLeader(Rebalancer rebalancer, Reencoder reencoder, KafkaAccess kafka) {
+        this.reencoder = reencoder;
         this.kafka = kafka;
         this.rebalancer = rebalancer;
         this.loop =
@@ -64,17 +67,18 @@ public final class RebalanceLeader implements AutoCloseable {
                         Candidate::new);
     }
 
-    /** Starts the leader election. Does not take ownership of the log or the other arguments. */
+    /** Starts the leader election. Takes ownership of the re-encoder only. */
     public static RebalanceLeader start(
             BalanceLimits limits,
             KafkaAccess kafka,
             EventLog log,
             HeldChunks chunks,
             Supplier<ClusterMap> map,
-            Supplier<BackgroundThrottle> throttle) {
+            Supplier<BackgroundThrottle> throttle,
+            Reencoder reencoder) {
         Rebalancer rebalancer =
                 new Rebalancer(limits, chunks, map, throttle, order -> append(log, order));
-        return new RebalanceLeader(rebalancer, kafka);
+        return new RebalanceLeader(rebalancer, reencoder, kafka);
     }
 
     private static void append(EventLog log, ShardMoveRequested order) {
@@ -95,6 +99,7 @@ public final class RebalanceLeader implements AutoCloseable {
         Candidate(Consumer<?, ?> consumer) {
             this.consumer = consumer;
             rebalancer.reset();
+            reencoder.reset();
         }
 
         @Override
@@ -110,12 +115,14 @@ public final class RebalanceLeader implements AutoCloseable {
                 long nowMs = System.currentTimeMillis();
                 if (consumer.assignment().isEmpty()) {
                     rebalancer.reset();
+                    reencoder.reset();
                     isLeader = false;
                 } else if (!isLeader) {
                     rebalancer.takeOver(recentMoves(nowMs), nowMs);
                     isLeader = true;
                 } else if (Math.abs(nowMs - lastStepMs) >= stepMs()) {
                     lastStepMs = nowMs;
+                    reencoder.step();
                     rebalancer.step(nowMs);
                 }
 
@@ -150,8 +157,10 @@ public final class RebalanceLeader implements AutoCloseable {
     private void onHeartbeat(ConsumerRecord<byte[], byte[]> record) {
         try {
             decoder.read(record)
-                    .ifPresent(heartbeat ->
-                            rebalancer.onHeartbeat(heartbeat, System.currentTimeMillis()));
+                    .ifPresent(heartbeat -> {
+                        rebalancer.onHeartbeat(heartbeat, System.currentTimeMillis());
+                        reencoder.onHeartbeat(heartbeat);
+                    });
         } catch (UnreadableRecordException e) {
             LOG.debug("skipping unreadable heartbeat", e);
         }
@@ -160,5 +169,6 @@ public final class RebalanceLeader implements AutoCloseable {
     @Override
     public void close() {
         loop.close();
+        reencoder.close();
     }
 }

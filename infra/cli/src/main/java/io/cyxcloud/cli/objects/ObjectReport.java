@@ -60,7 +60,7 @@ record ObjectReport(String bucket, String key, ObjectRow row, List<ChunkLocation
         return "%s %d: %d of %d shards of %,d bytes:%s"
                 .formatted(
                         chunk.chunk().stream(),
-                        chunk.chunk().index(),
+                        chunk.chunk().position(),
                         chunk.health().availableCount(),
                         total,
                         chunk.shardSizeBytes(),

@@ -3,6 +3,7 @@ package io.cyxcloud.e2e.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
+import io.cyxcloud.events.chunk.ChunkEvent.ChunkReleased;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
@@ -16,11 +17,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** Drains a node with the CLI, powers it off, and checks that no redundancy is lost. */
+/**
+ * Drains a node with the CLI, powers it off, and checks that no redundancy is lost. Thirteen nodes
+ * are too few for RS(10,4), so the drain ends only when the STANDARD objects are re-encoded.
+ */
 @Tag("faults")
 @Tag("concurrent")
 class DrainIT {
     private static final int ONE_CHUNK = 1 << 20;
+    private static final int PACKED = 100_001;
     private static final int NINE_CHUNKS = 9_000_001;
 
     private final Map<String, Integer> written = new LinkedHashMap<>();
@@ -32,6 +37,7 @@ class DrainIT {
                                 directory.resolve("data"),
                                 "placement.drainMin=5s",
                                 "ingest.chunkSize=1MiB",
+                                "repair.reencodeAfter=1s",
                                 RegionScenario.SETTING);
                 RegionScenario region = new RegionScenario(cluster);
                 TestBucketClient objects = new TestBucketClient(cluster, "drained")) {
@@ -41,6 +47,8 @@ class DrainIT {
             put(objects, "geo/1", ONE_CHUNK, "GEO");
             put(objects, "geo/3", NINE_CHUNKS, "GEO");
             put(objects, "compact/3", NINE_CHUNKS, "COMPACT");
+            put(objects, "standard/stream", NINE_CHUNKS, "STANDARD");
+            put(objects, "standard/packed", PACKED, "STANDARD");
             region.store("drained", "compact/3");
             S3Exception rejected =
                     TestBucketClient.rejection(() -> objects.put("l", ONE_CHUNK, "LOCAL"));
@@ -51,11 +59,10 @@ class DrainIT {
             chunks.addAll(chunkEvents.placed("COMPACT"));
             chunkEvents.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
 
-            assertThat(operator.node("drain", "dc1-n1")).isEqualTo(1);
-            assertThat(operator.output()).contains("STANDARD needs 14 nodes", "Add a node");
-            assertThat(operator.node("drain", "dc1-n1", "--unused", "STANDARD"))
-                    .as(operator.output())
-                    .isEqualTo(0);
+            Set<ChunkId> original = chunkEvents.placed("STANDARD");
+            chunkEvents.await(original, "fully redundant", ChunkComplete.class::isInstance);
+
+            assertThat(operator.node("drain", "dc1-n1")).as(operator.output()).isEqualTo(0);
             assertThat(operator.output()).contains("dc1-n1 is offline: it may be powered off");
             assertThat(chunkEvents.repairs(chunks))
                     .as("shards of twelve of the fourteen nodes")
@@ -64,6 +71,12 @@ class DrainIT {
                     .containsOnly("on draining nodes only");
 
             region.assertShardsStayInRegion(chunkEvents);
+            chunkEvents.await(original, "released", ChunkReleased.class::isInstance);
+            Set<ChunkId> reencoded = chunkEvents.placed("STANDARD");
+            reencoded.removeIf(chunk -> chunk.generation() == 0);
+            assertThat(reencoded)
+                    .map(chunk -> new ChunkId(chunk.stream(), chunk.position()))
+                    .containsAll(original);
 
             assertThat(operator.node("remove", "dc1-n1")).isEqualTo(1);
             assertThat(operator.output()).contains("is still running");

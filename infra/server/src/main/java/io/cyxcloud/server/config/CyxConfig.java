@@ -324,7 +324,18 @@ public record CyxConfig(
                                     + " that")
                     @Default("5")
                     @Range(min = 1, max = 50)
-                    int rebalanceSkewPercent) {}
+                    int rebalanceSkewPercent,
+            @Doc("how long all disks must have been unchanged and up before data is re-encoded")
+                    @Default("1m")
+                    Duration reencodeAfter,
+            @Doc("maximum data per hour, without parity, that is re-encoded; 0: none")
+                    @Default("100GB")
+                    ByteSize reencodeBytesPerHour,
+            @Doc(
+                            "how long the old shards of re-encoded data are kept; must exceed the age of"
+                                    + " any backup of the log that is to be restored")
+                    @Default("15m")
+                    Duration reencodeKeepOld) {}
 
     /** Settings of the S3 gateway. */
     public record Gateway(

@@ -236,7 +236,7 @@ final class ObjectBrowser {
 
     private static ObjectNode chunk(ChunkLocation chunk) {
         ObjectNode json = JSON.objectNode();
-        json.put("index", chunk.chunk().index())
+        json.put("index", chunk.chunk().position())
                 .put("storageClass", chunk.storageClass())
                 .put("scheme", chunk.scheme().family().label())
                 .put("shardCount", chunk.scheme().totalShards())

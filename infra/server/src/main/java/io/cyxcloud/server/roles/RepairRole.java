@@ -5,11 +5,11 @@ import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.repair.RepairConfig;
 import io.cyxcloud.repair.RepairService;
-import io.cyxcloud.repair.balance.HeldChunks;
 import io.cyxcloud.repair.core.RepairBudget;
 import io.cyxcloud.repair.core.RepairLimits;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
 import io.cyxcloud.repair.core.pace.ThrottleLimits;
+import io.cyxcloud.repair.core.reencode.ReencodeLimits;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.NetSection;
@@ -42,7 +42,11 @@ final class RepairRole {
                     BalanceLimits.of(
                             config.rebalanceSkewPercent() / 100.0,
                             config.rebalanceBytesPerHour().bytes(),
-                            config.rebalanceLinkBytesPerHour().bytes()));
+                            config.rebalanceLinkBytesPerHour().bytes()),
+                    new ReencodeLimits(
+                            config.reencodeAfter().toMillis(),
+                            config.reencodeBytesPerHour().bytes(),
+                            config.reencodeKeepOld().toMillis()));
         } catch (IllegalArgumentException e) {
             throw new OperatorException("repair: " + e.getMessage(), e);
         }
@@ -62,7 +66,7 @@ final class RepairRole {
                                     context.kafka(),
                                     context.backgroundLog(),
                                     directory,
-                                    HeldChunks.of(metadata),
+                                    metadata,
                                     context.cluster()::map,
                                     parts.add(
                                             UnreachableNodeReporter.wrap(

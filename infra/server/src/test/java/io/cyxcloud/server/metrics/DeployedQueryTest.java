@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
+import io.cyxcloud.events.query.ChunkCoding;
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.query.MetadataQuery.FindOwners;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.query.QueryListener;
 import io.cyxcloud.s3.protocol.core.Operation;
 import io.cyxcloud.s3.protocol.core.S3Error;
@@ -116,11 +118,16 @@ class DeployedQueryTest {
                 List.of(),
                 RedundancySummary.of(
                         List.of(
-                                new ChunkCount("STANDARD", 14, 14, 4, false, 1, 1),
-                                new ChunkCount("STANDARD", 14, 13, 3, true, 1, 1),
-                                new ChunkCount("STANDARD", 14, 13, 3, false, 1, 1),
-                                new ChunkCount("STANDARD", 14, 10, 0, false, 1, 1),
-                                new ChunkCount("STANDARD", 14, 9, -1, false, 1, 1)),
+                                new ChunkCount(
+                                        ChunkCoding.of(StorageClass.STANDARD), 14, 4, false, 1, 1),
+                                new ChunkCount(
+                                        ChunkCoding.of(StorageClass.STANDARD), 13, 3, true, 1, 1),
+                                new ChunkCount(
+                                        ChunkCoding.of(StorageClass.STANDARD), 13, 3, false, 1, 1),
+                                new ChunkCount(
+                                        ChunkCoding.of(StorageClass.STANDARD), 10, 0, false, 1, 1),
+                                new ChunkCount(
+                                        ChunkCoding.of(StorageClass.STANDARD), 9, -1, false, 1, 1)),
                         0),
                 null,
                 new PendingErasures(1, 1_000, 60_000, ""),

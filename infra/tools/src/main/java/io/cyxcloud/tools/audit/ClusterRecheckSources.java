@@ -22,7 +22,7 @@ record ClusterRecheckSources(Metadata metadata, BucketStreamScanner walk, NodeSh
 
     @Override
     public Optional<ChunkLocation> chunk(ChunkId chunk) {
-        return metadata.chunks(chunk.stream(), chunk.index(), 1).stream().findFirst();
+        return metadata.chunks(chunk.stream(), chunk.position(), 1).stream().findFirst();
     }
 
     @Override

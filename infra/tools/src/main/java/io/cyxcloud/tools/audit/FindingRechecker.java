@@ -29,7 +29,7 @@ final class FindingRechecker {
     interface Sources {
         boolean isNeeded(StreamUse use);
 
-        /** Returns a chunk's location, or empty if it has no placement or was released. */
+        /** Returns the current chunk at this position, or empty if there is none. */
         Optional<ChunkLocation> chunk(ChunkId chunk);
 
         /** Returns the shard's entry in metadata's per-node index. */
@@ -120,7 +120,12 @@ final class FindingRechecker {
         if (use != null && !sources.isNeeded(use)) {
             return List.of();
         }
-        Optional<ChunkLocation> location = sources.chunk(shard.chunk());
+        Optional<ChunkLocation> current = sources.chunk(shard.chunk());
+        Optional<ChunkLocation> location =
+                current.filter(found -> found.chunk().equals(shard.chunk()));
+        if (use != null && !location.equals(current)) {
+            return check(use, shard.chunk(), current); // It was re-encoded meanwhile.
+        }
         // for referenced shards use the chunk location, because the index may be wrong
         Optional<HeldShard> known =
                 use == null

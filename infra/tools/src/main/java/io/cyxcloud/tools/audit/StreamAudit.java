@@ -103,16 +103,18 @@ final class StreamAudit {
         StreamId stream = use.stream();
         List<ChunkLocation> locations = metadata.chunks(stream, first, count);
         Map<Integer, ChunkLocation> byIndex = new HashMap<>();
-        locations.forEach(location -> byIndex.put(location.chunk().index(), location));
+        locations.forEach(location -> byIndex.put(location.chunk().position(), location));
         ChunkCheck check = new ChunkCheck(nodes.map());
         for (int index = first; index < first + count; index++) {
             check.check(use, new ChunkId(stream, index), byIndex.get(index)).forEach(findings::add);
         }
         counts.chunks.add(count);
+        int generation = locations.isEmpty() ? 0 : locations.getFirst().chunk().generation();
+        int start = ChunkId.of(stream, generation, first).index();
         byNode(locations)
                 .forEach((node, held) -> {
                     if (nodes.shouldQuery(node)) {
-                        check(use, node, ShardRange.ofChunks(stream, first, count), held, findings);
+                        check(use, node, ShardRange.ofChunks(stream, start, count), held, findings);
                     }
                 });
     }

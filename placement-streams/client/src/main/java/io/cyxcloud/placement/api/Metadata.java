@@ -9,10 +9,14 @@ import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.query.BucketReply;
+import io.cyxcloud.events.query.ChunkCoding;
+import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.query.CompactionReason;
 import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.events.query.MetadataResponse.CodedStreamsResponse;
+import io.cyxcloud.events.query.MetadataResponse.GenerationsResponse;
 import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.query.MetadataResponse.KeyUsesResponse;
 import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
@@ -177,7 +181,7 @@ public interface Metadata extends AutoCloseable {
 
     /**
      * Returns the shard locations of a range of a stream's chunks, in chunk order. Unknown chunks
-     * are omitted.
+     * are omitted. Positions are looked up in the current generation; see {@link ChunkId}.
      *
      * @param chunkCount 1 to 1000
      */
@@ -203,6 +207,23 @@ public interface Metadata extends AutoCloseable {
 
     /** Returns the number of object partitions. */
     int objectPartitions();
+
+    /**
+     * Returns the chunks of one chunk partition, counted by coding and health. The owner scans its
+     * rows, so the counts may be a little old.
+     */
+    List<ChunkCount> chunkCounts(int partition);
+
+    /**
+     * Returns a page of one chunk partition's streams that have a chunk of this coding. It may lag
+     * behind recent placements.
+     *
+     * @param after the previous page's cursor; empty for the first page
+     */
+    CodedStreamsResponse streamsCodedAs(int partition, ChunkCoding coding, Bytes after);
+
+    /** Returns the state of a stream's re-encoding. */
+    GenerationsResponse generations(StreamId stream);
 
     /**
      * Returns a page of one object partition's existing, non-empty inline versions with their

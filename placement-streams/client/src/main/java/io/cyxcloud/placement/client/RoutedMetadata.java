@@ -12,12 +12,17 @@ import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.query.BucketReply;
 import io.cyxcloud.events.query.BucketReply.BucketDone;
 import io.cyxcloud.events.query.BucketReply.BucketRejected;
+import io.cyxcloud.events.query.ChunkCoding;
+import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.query.CompactionReason;
 import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.events.query.MetadataQuery.FindChunkCounts;
 import io.cyxcloud.events.query.MetadataQuery.FindChunks;
+import io.cyxcloud.events.query.MetadataQuery.FindCodedStreams;
+import io.cyxcloud.events.query.MetadataQuery.FindGenerations;
 import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
 import io.cyxcloud.events.query.MetadataQuery.FindHistory;
 import io.cyxcloud.events.query.MetadataQuery.FindInlineVersions;
@@ -34,7 +39,10 @@ import io.cyxcloud.events.query.MetadataQuery.ListUploads;
 import io.cyxcloud.events.query.MetadataQuery.ListVersions;
 import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.events.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.events.query.MetadataResponse.ChunksResponse;
+import io.cyxcloud.events.query.MetadataResponse.CodedStreamsResponse;
+import io.cyxcloud.events.query.MetadataResponse.GenerationsResponse;
 import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.query.MetadataResponse.HistoryResponse;
 import io.cyxcloud.events.query.MetadataResponse.KeyUsesResponse;
@@ -367,6 +375,24 @@ public final class RoutedMetadata implements Metadata {
             int partition, NodeId node, @Nullable ChunkId from, int chunksMax) {
         FindHeldShards query = new FindHeldShards(partition, node, from, chunksMax);
         return client.query(query, HeldShardsResponse.class, Deadline.in(deadline));
+    }
+
+    @Override
+    public List<ChunkCount> chunkCounts(int partition) {
+        var query = new FindChunkCounts(partition);
+        return client.query(query, ChunkCountsResponse.class, Deadline.in(deadline)).counts();
+    }
+
+    @Override
+    public CodedStreamsResponse streamsCodedAs(int partition, ChunkCoding coding, Bytes after) {
+        var query = new FindCodedStreams(partition, coding, after);
+        return client.query(query, CodedStreamsResponse.class, Deadline.in(deadline));
+    }
+
+    @Override
+    public GenerationsResponse generations(StreamId stream) {
+        var query = new FindGenerations(commands.partitionOf(stream), stream);
+        return client.query(query, GenerationsResponse.class, Deadline.in(deadline));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.chunk;
 
+import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.StreamEvent;
@@ -14,6 +15,7 @@ import io.cyxcloud.placement.chunk.core.ChunkDecider;
 import io.cyxcloud.placement.chunk.core.ChunkDecision;
 import io.cyxcloud.placement.chunk.core.GarbageDecider;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
+import io.cyxcloud.placement.chunk.core.GenerationDecider;
 import io.cyxcloud.placement.chunk.core.StreamFold;
 import io.cyxcloud.placement.chunk.core.UnavailableNodes;
 import io.cyxcloud.placement.runtime.Aggregate;
@@ -25,6 +27,7 @@ import io.cyxcloud.placement.runtime.OnDemandPunctuator;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.Output;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -106,11 +109,15 @@ public final class ChunkAggregate implements Aggregate<Void> {
     }
 
     private Change<Void> decidePlacement(PlacementEvent event, InputRecord at) {
-        return change(decider().decide(tables, event), at);
+        return change(
+                event instanceof PlacementEvent.Reencoding step
+                        ? GenerationDecider.decide(tables, step, limits)
+                        : List.of(decider().decide(tables, event)),
+                at);
     }
 
     private Change<Void> decideShardEvent(ShardEvent event, InputRecord at) {
-        return change(decider().decide(tables, event, context.wallClockMs()), at);
+        return change(List.of(decider().decide(tables, event, context.wallClockMs())), at);
     }
 
     private void fold(StreamEvent event) {
@@ -164,22 +171,25 @@ public final class ChunkAggregate implements Aggregate<Void> {
         return nodes.hasWork() || trims.isPending();
     }
 
-    private Change<Void> change(ChunkDecision decision, InputRecord at) {
+    private Change<Void> change(List<ChunkDecision> decisions, InputRecord at) {
         return change(
-                () -> {
-                    tables.store(decision);
-                    ChunkDecision.StreamChange stream = decision.stream();
-                    if (stream != null && stream.after().pack() != null) {
-                        trims.applyTo(
-                                decision.chunk().stream()); // A placement changes the due time.
-                    }
-                },
+                () -> decisions.forEach(this::store),
                 () -> {
                     ChunkOutputs outputs = newOutputs();
-                    outputs.addEvents(decision.events(), at);
-                    outputs.addCopyChanges(decision);
+                    List<ChunkEvent> events = new ArrayList<>();
+                    decisions.forEach(decision -> events.addAll(decision.events()));
+                    outputs.addEvents(events, at);
+                    decisions.forEach(outputs::addCopyChanges);
                     return outputs.toList();
                 });
+    }
+
+    private void store(ChunkDecision decision) {
+        tables.store(decision);
+        StreamRow stream = decision.stream() == null ? null : decision.stream().after();
+        if (stream != null && (stream.pack() != null || stream.reencoded() != null)) {
+            trims.applyTo(decision.chunk().stream()); // Its due time may have changed.
+        }
     }
 
     private Change<Void> change(Runnable store, Supplier<List<Output>> outputs) {

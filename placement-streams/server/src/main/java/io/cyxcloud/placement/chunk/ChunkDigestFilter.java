@@ -2,10 +2,12 @@ package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.state.ChunkRow;
+import io.cyxcloud.events.state.GenerationsRow;
 import io.cyxcloud.events.state.PackRow;
 import io.cyxcloud.events.state.StreamPhase;
 import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.placement.store.DigestFilter;
+import java.util.List;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>the progress of garbage sweeps and node scans, including deletions and tombstones;
  *   <li>streams without a known placement, whose lease starts at a sweep;
  *   <li>the times from which a pack is compacted or deleted;
+ *   <li>the nodes of a re-encoded stream, which include those of its deleted chunks;
  *   <li>positions, which a digest lists separately.
  * </ul>
  */
@@ -47,6 +50,7 @@ final class ChunkDigestFilter implements DigestFilter {
             return null;
         }
         PackRow pack = row.pack();
+        GenerationsRow reencoded = row.reencoded();
         return STREAM.encode(
                 new StreamRow(
                         row.owners(),
@@ -59,8 +63,9 @@ final class ChunkDigestFilter implements DigestFilter {
                         StreamPhase.KEPT,
                         0,
                         0,
-                        row.nodes(),
+                        reencoded == null ? row.nodes() : List.of(),
                         0,
-                        pack == null ? null : pack.withTimes(0, 0, 0)));
+                        pack == null ? null : pack.withTimes(0, 0, 0),
+                        reencoded == null ? null : reencoded.withDeletion(0, 0)));
     }
 }

@@ -44,6 +44,12 @@ final class ChunkKeys {
         return new KeyBuilder('c').uuid(stream.value()).key();
     }
 
+    /** Extracts the stream id from a chunk key. */
+    static StreamId chunkStream(Bytes row) {
+        ByteBuffer key = ByteBuffer.wrap(row.get(), 1, UUID_BYTES);
+        return new StreamId(new UUID(key.getLong(), key.getLong()));
+    }
+
     /** Extracts the chunk index from a chunk key. */
     static int chunkIndex(Bytes row) {
         return ByteBuffer.wrap(row.get()).getInt(1 + UUID_BYTES);

@@ -3,15 +3,19 @@ package io.cyxcloud.placement.chunk;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.events.query.MetadataQuery.FindCodedStreams;
 import io.cyxcloud.events.query.MetadataQuery.FindPackMembers;
 import io.cyxcloud.events.query.MetadataQuery.FindPacks;
 import io.cyxcloud.events.query.MetadataQuery.FindRemnants;
+import io.cyxcloud.events.query.MetadataResponse.CodedStreamsResponse;
+import io.cyxcloud.events.query.MetadataResponse.GenerationsResponse;
 import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.query.MetadataResponse.PackMembersResponse;
 import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
 import io.cyxcloud.events.query.MetadataResponse.RemnantsResponse;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.state.ChunkRow;
+import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
@@ -131,27 +135,47 @@ public final class ChunkView implements PartitionView {
         return open.readAtomically(() -> new PackScan(rows).members(find));
     }
 
-    /** Returns the placed and unreleased chunks of a stream, in index order. */
+    /** Returns a page of the streams that have a chunk of some coding. */
+    public CodedStreamsResponse codedStreams(FindCodedStreams find) {
+        return open.read(() -> new GenerationScan(rows).streams(find));
+    }
+
+    /** Returns the state of a stream's re-encoding. */
+    public GenerationsResponse generations(StreamId stream) {
+        return open.readAtomically(() -> new GenerationScan(rows).generations(stream));
+    }
+
+    /**
+     * Returns the placed and unreleased chunks of a stream, in index order. Indexes of generation 0
+     * stand for the same positions in the current generation.
+     */
     public List<ChunkLocation> chunks(StreamId stream, int first, int count) {
         return open.readAtomically(() -> {
-            UnavailableNodes unavailableNow = unavailable.get();
-            List<ChunkLocation> found = new ArrayList<>();
-            rows.scan(
-                    ChunkKeys.chunk(stream, first),
-                    StoreKeys.after(
-                            ChunkKeys.chunk(
-                                    stream,
-                                    (int) Math.min(Integer.MAX_VALUE, (long) first + count - 1))),
-                    (key, row) -> {
-                        int index = ChunkKeys.chunkIndex(key);
-                        ChunkHealthEvaluator.locate(
-                                        new ChunkId(stream, index),
-                                        CHUNK.decode(row),
-                                        unavailableNow)
-                                .ifPresent(found::add);
-                        return true;
-                    });
-            return found;
+            List<ChunkLocation> found = locate(stream, first, count);
+            if (!found.isEmpty() || first >= ChunkId.POSITIONS_MAX) {
+                return found; // Generation 0 is released when another becomes current.
+            }
+            StreamRow row = rows.find(ChunkTables.STREAM, ChunkKeys.stream(stream));
+            int current = row == null ? 0 : row.generations().current();
+            return current == 0
+                    ? found
+                    : locate(stream, ChunkId.of(stream, current, first).index(), count);
         });
+    }
+
+    private List<ChunkLocation> locate(StreamId stream, int first, int count) {
+        UnavailableNodes unavailableNow = unavailable.get();
+        int last = (int) Math.min(Integer.MAX_VALUE, (long) first + count - 1);
+        List<ChunkLocation> found = new ArrayList<>();
+        rows.scan(
+                ChunkKeys.chunk(stream, first),
+                StoreKeys.after(ChunkKeys.chunk(stream, last)),
+                (key, row) -> {
+                    ChunkId id = new ChunkId(stream, ChunkKeys.chunkIndex(key));
+                    ChunkHealthEvaluator.locate(id, CHUNK.decode(row), unavailableNow)
+                            .ifPresent(found::add);
+                    return true;
+                });
+        return found;
     }
 }

@@ -63,9 +63,10 @@ final class PackScan {
             StreamId stream = ChunkKeys.indexedStream(key);
             StreamRow row = rows.find(ChunkTables.STREAM, ChunkKeys.stream(stream));
             PackRow pack = row == null ? null : row.pack();
-            ChunkRow chunk = rows.find(ChunkView.CHUNK, ChunkKeys.chunk(stream, 0));
+            ChunkId id = ChunkId.of(stream, row == null ? 0 : row.generations().current(), 0);
+            ChunkRow chunk = rows.find(ChunkView.CHUNK, ChunkKeys.chunk(stream, id.index()));
             if (row != null && pack != null && chunk != null && PackFold.hasMembers(row)) {
-                ChunkHealthEvaluator.locate(new ChunkId(stream, 0), chunk, unavailable)
+                ChunkHealthEvaluator.locate(id, chunk, unavailable)
                         .ifPresent(at ->
                                 packs.add(
                                         new PackCandidate(

@@ -10,9 +10,11 @@ import io.cyxcloud.events.query.MetadataQuery.FindBucketOutcome;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataQuery.FindChunkCounts;
 import io.cyxcloud.events.query.MetadataQuery.FindChunks;
+import io.cyxcloud.events.query.MetadataQuery.FindCodedStreams;
 import io.cyxcloud.events.query.MetadataQuery.FindDigest;
 import io.cyxcloud.events.query.MetadataQuery.FindEntities;
 import io.cyxcloud.events.query.MetadataQuery.FindErasures;
+import io.cyxcloud.events.query.MetadataQuery.FindGenerations;
 import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
 import io.cyxcloud.events.query.MetadataQuery.FindHistory;
 import io.cyxcloud.events.query.MetadataQuery.FindIdentityOutcome;
@@ -35,6 +37,7 @@ import io.cyxcloud.events.query.MetadataQuery.ListObjects;
 import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.events.query.MetadataQuery.ListUploads;
 import io.cyxcloud.events.query.MetadataQuery.ListVersions;
+import io.cyxcloud.events.query.MetadataQuery.ReencodingQuery;
 import io.cyxcloud.events.query.MetadataQuery.RelocationQuery;
 import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.query.MetadataResponse.AlertsResponse;
@@ -180,6 +183,7 @@ public final class QueryService implements MetadataRoute {
                         FindKeyUses _,
                         FindHeldShards _,
                         RelocationQuery _,
+                        ReencodingQuery _,
                         ListObjects _,
                         ListObjectsAsOf _,
                         ListUploads _,
@@ -225,6 +229,8 @@ public final class QueryService implements MetadataRoute {
                 case FindChunks find -> chunks(find, wait);
                 case FindHeldShards find -> heldShards(find, wait);
                 case FindRemnants find -> remnants(find, wait);
+                case FindCodedStreams find -> served.chunk(find.partition()).codedStreams(find);
+                case FindGenerations find -> generations(find, wait);
                 case RelocationQuery ofPacker -> executeRelocationQuery(ofPacker, wait);
                 case FindDigest find -> digest(find, wait.deadlineNs());
                 case FindChunkCounts find -> counts(find, wait.deadlineNs());
@@ -417,6 +423,13 @@ public final class QueryService implements MetadataRoute {
         barrier.awaitCaughtUp(view.open(), Topics.PLACEMENTS, wait);
         barrier.awaitCaughtUp(view.shardEvents(), Topics.SHARD_EVENTS, wait);
         return view.heldShards(find.node(), find.from(), find.chunksMax());
+    }
+
+    private MetadataResponse generations(FindGenerations find, WaitPolicy wait)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        ChunkView view = served.chunk(find.partition());
+        barrier.awaitCaughtUp(view.open(), Topics.PLACEMENTS, wait);
+        return view.generations(find.stream());
     }
 
     private MetadataResponse remnants(FindRemnants find, WaitPolicy wait)

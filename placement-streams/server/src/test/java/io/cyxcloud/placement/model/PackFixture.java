@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.model;
 
 import io.cyxcloud.events.chunk.PlacementEvent;
+import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.node.NodeCommand.DeleteShards;
@@ -33,6 +34,7 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StreamId;
@@ -80,13 +82,15 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     final List<FoldTask> objects = new ArrayList<>();
     final List<ObjectEvent> events = new ArrayList<>();
     final Set<StreamId> deleted = new HashSet<>();
+    final Set<ChunkId> deletedChunks = new HashSet<>();
     long nowMs = 1_000_000_000_000L;
 
     /** Whether the stream events of each command are delivered twice. */
     boolean repeatsEvents;
 
     private final List<TopicLog<ObjectCommand>> commands = new ArrayList<>();
-    private final TopicLog<PlacementEvent> placements = new TopicLog<>(Topics.PLACEMENTS, 0);
+    final TopicLog<ShardEvent> shardEvents = new TopicLog<>(Topics.SHARD_EVENTS, 0);
+    final TopicLog<PlacementEvent> placements = new TopicLog<>(Topics.PLACEMENTS, 0);
     private final TopicLog<StreamEvent> streams = new TopicLog<>(Topics.STREAM_EVENTS, 0);
     final ServedPartitions served = new ServedPartitions();
     private long idCount = 100;
@@ -117,7 +121,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                         served,
                         limits,
                         0,
-                        List.of(placements, streams));
+                        List.of(placements, streams, shardEvents));
         var queries =
                 new QueryService(
                         served,
@@ -315,8 +319,9 @@ final class PackFixture implements CommandLog, EndOffsetSource {
             chunks.punctuate(nowMs);
         }
         for (var command : chunks.take(Topics.NODE_COMMANDS)) {
-            ((DeleteShards) command).shards().forEach(shard -> deleted.add(shard.chunk().stream()));
+            ((DeleteShards) command).shards().forEach(shard -> deletedChunks.add(shard.chunk()));
         }
+        deletedChunks.forEach(chunk -> deleted.add(chunk.stream()));
         return deleted;
     }
 

@@ -9,11 +9,10 @@ public final class ShardLimits {
     public static final int HASH_SIZE_BYTES = 32;
 
     /**
-     * Maximum shard payload. A 64 MiB chunk with its segment tags yields 6.5 MiB shards with
-     * RS(10,4) and 16.1 MiB shards with RS(4,2). The next power of two leaves headroom and still
-     * fits in one buffer.
+     * Maximum shard payload. A chunk of 32 MiB with its tags and label must fit in one shard,
+     * because it is re-encoded with k = 1 if the cluster shrinks.
      */
-    public static final int SHARD_SIZE_BYTES_MAX = 32 * 1024 * 1024;
+    public static final int SHARD_SIZE_BYTES_MAX = 33 * 1024 * 1024;
 
     /** Maximum shards per inventory page, chosen so that a page fits in one frame. */
     public static final int PAGE_SHARDS_MAX = 4_096;

@@ -45,9 +45,9 @@ public record ServerLimits(
 
     /** Returns the defaults for a node with its own process: 256 MiB in flight. */
     public static ServerLimits standard() {
-        assert 2 * ShardLimits.SHARD_SIZE_BYTES_MAX <= 64 * MEBIBYTE;
+        assert 2 * ShardLimits.SHARD_SIZE_BYTES_MAX <= 66 * MEBIBYTE;
         return new ServerLimits(
-                1_024, 256, 1_024, 64 * MEBIBYTE, 256 * MEBIBYTE, 5_000, 10_000, 300_000, 50);
+                1_024, 256, 1_024, 66 * MEBIBYTE, 256 * MEBIBYTE, 5_000, 10_000, 300_000, 50);
     }
 
     /** Returns the time without a piece after which an upload is discarded. */

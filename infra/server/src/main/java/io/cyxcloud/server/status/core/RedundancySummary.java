@@ -110,8 +110,7 @@ public record RedundancySummary(List<ClassLevels> classes, long ageMs) {
                 levels.set(
                         i,
                         new ChunkCount(
-                                level.storageClass(),
-                                level.shardCount(),
+                                level.coding(),
                                 level.availableCount(),
                                 level.lossesSurvived(),
                                 level.settling(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.query.ChunkCoding;
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent.RepairCancelled;
@@ -18,6 +19,7 @@ import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.server.status.core.HealthVerdict.State;
@@ -251,7 +253,14 @@ class StatusFoldsTest {
 
     private static ChunkCount count(
             String name, int shards, int available, int survived, long chunks) {
-        return new ChunkCount(name, shards, available, survived, false, chunks, chunks);
+        var scheme = shards == 6 ? RedundancyScheme.RS_4_2 : RedundancyScheme.RS_10_4;
+        return new ChunkCount(
+                new ChunkCoding(name, scheme, List.of()),
+                available,
+                survived,
+                false,
+                chunks,
+                chunks);
     }
 
     private static ClusterMap map(long epoch, int nodes, NodeHealth firstNodeHealth) {

@@ -28,6 +28,7 @@ import io.cyxcloud.events.query.MetadataQuery.ListObjects;
 import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.events.query.MetadataQuery.ListUploads;
 import io.cyxcloud.events.query.MetadataQuery.ListVersions;
+import io.cyxcloud.events.query.MetadataQuery.ReencodingQuery;
 import io.cyxcloud.events.query.MetadataQuery.RelocationQuery;
 import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
@@ -128,6 +129,7 @@ final class InstanceClient implements AutoCloseable {
                     FindRemnants _,
                     FindHeldShards _,
                     RelocationQuery _,
+                    ReencodingQuery _,
                     FindChunkCounts _,
                     FindObjectCounts _,
                     FindDigest _ ->

@@ -44,6 +44,7 @@ final class ChunkRows {
                                     Tables.SHARD_SIZE_BYTES.is((long) placed.shardSizeBytes()),
                                     Tables.PLACED_AT.is(placed.placedMs())));
             case StreamAbandoned _ -> {} // ChunkReleased follows for each of the stream's chunks.
+            case PlacementEvent.Reencoding _ -> {} // Placements and releases show the outcome.
             case ShardRedirected redirected ->
                     out.put(
                             Tables.SHARD_MOVES,

@@ -41,6 +41,7 @@ public record ChunkDecider(
      */
     static final long RETIREMENT_AGE_MAX_MS = 3_600_000;
 
+    /** Decides any placement event but those of {@link GenerationDecider}. */
     public ChunkDecision decide(ChunkState state, PlacementEvent event) {
         ChunkId chunk = event.chunk();
         ChunkRow before = Objects.requireNonNullElse(state.chunk(chunk), ChunkRow.EMPTY);
@@ -57,6 +58,8 @@ public record ChunkDecider(
                                     trims);
                     case StreamAbandoned _ ->
                             StreamFold.abandoned(found == null ? StreamRow.EMPTY : found);
+                    case PlacementEvent.Reencoding _ ->
+                            throw new IllegalArgumentException("not about one chunk: " + event);
                     case ShardRedirected moved ->
                             found == null ? StreamFold.unplaced(moved.atMs()) : found;
                     case ShardMoveRequested moved ->
@@ -64,6 +67,10 @@ public record ChunkDecider(
                 };
         if (StreamFold.isBeingDeleted(stream)) {
             stream = StreamFold.lateShardFound(stream, chunk.index(), logMs);
+        }
+        if (stream.generations().isObsolete(chunk.generation())) {
+            after = ChunkFold.release(after); // from a writer that lost its claim
+            stream = GenerationDecider.deleteFrom(stream, logMs, limits);
         }
         StreamChange change = new StreamChange(found, StreamFold.heldBy(stream, after.nodes()));
         return transition(chunk, before, after, change, List.of());
@@ -86,7 +93,12 @@ public record ChunkDecider(
             if (found == null && !warrantsRow(event, stream)) {
                 return ChunkDecision.of(chunk, null, List.of());
             }
-            change = new StreamChange(stream, streamAfter(stream, event, after, appeared));
+            StreamRow next = streamAfter(stream, event, after, appeared);
+            if (found == null && next.generations().isObsolete(chunk.generation())) {
+                after = ChunkFold.release(after);
+                next = GenerationDecider.deleteFrom(next, logMs, limits);
+            }
+            change = new StreamChange(stream, next);
         }
         boolean deletesCopy =
                 event instanceof ShardRetired
@@ -145,7 +157,10 @@ public record ChunkDecider(
         return switch (event) {
             case ShardStored _ -> true;
             case ShardMissing _, ShardCorrupt _ ->
-                    stream == null || stream.phase() == StreamPhase.KEPT;
+                    stream == null
+                            || (stream.phase() == StreamPhase.KEPT
+                                    && !stream.generations()
+                                            .isObsolete(event.shard().chunk().generation()));
             case ShardDeleted _, ShardRetired _ -> false;
         };
     }

@@ -71,7 +71,7 @@ public final class ChunkFold {
                 yield row.withHolders(assign(holders, index, moved.to(), true))
                         .withMove(new ShardMove(index, moved.from(), moved.to()));
             }
-            case StreamAbandoned _ -> row;
+            case StreamAbandoned _, PlacementEvent.Reencoding _ -> row;
         };
     }
 

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.chunk.core;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
+import io.cyxcloud.events.query.ChunkCoding;
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.ChunkShape;
@@ -11,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Counts chunks by shard availability. The number of counts is bounded by storage classes times
- * shards, regardless of the number of chunks. Not thread-safe.
+ * Counts chunks by shard availability. The number of counts is bounded by codings times shards,
+ * regardless of the number of chunks. Not thread-safe.
  */
 public final class ChunkTally {
     private static final Comparator<ChunkCount> ORDER =
@@ -22,11 +23,7 @@ public final class ChunkTally {
                     .thenComparingInt(ChunkCount::lossesSurvived);
 
     private record CountKey(
-            String storageClass,
-            int shardCount,
-            int availableCount,
-            int lossesSurvived,
-            boolean settling) {}
+            ChunkCoding coding, int availableCount, int lossesSurvived, boolean settling) {}
 
     private record Sum(long chunks, long bytes) {
         Sum plus(Sum other) {
@@ -35,6 +32,11 @@ public final class ChunkTally {
     }
 
     private final Map<CountKey, Sum> sums = new HashMap<>();
+
+    /** Returns the coding under which a chunk is counted. */
+    public static ChunkCoding coding(ChunkShape shape) {
+        return new ChunkCoding(shape.storageClass(), shape.scheme(), shape.datacenters());
+    }
 
     /** Counts a chunk, unless it is not yet placed or is released. */
     public void add(ChunkRow row, UnavailableNodes unavailable) {
@@ -48,8 +50,7 @@ public final class ChunkTally {
         boolean counts = ChunkHealthEvaluator.hasQuorum(row) || row.overdue();
         CountKey key =
                 new CountKey(
-                        shape.storageClass(),
-                        scheme.totalShards(),
+                        coding(shape),
                         health.availableCount(),
                         fullyRedundant
                                 ? scheme.lossesSurvivedByAny(scheme.totalShards())
@@ -65,8 +66,7 @@ public final class ChunkTally {
                 .map(entry -> {
                     CountKey key = entry.getKey();
                     return new ChunkCount(
-                            key.storageClass(),
-                            key.shardCount(),
+                            key.coding(),
                             key.availableCount(),
                             key.lossesSurvived(),
                             key.settling(),

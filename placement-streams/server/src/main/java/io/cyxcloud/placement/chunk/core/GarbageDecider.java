@@ -5,6 +5,7 @@ import io.cyxcloud.events.chunk.ChunkEvent.ChunkReleased;
 import io.cyxcloud.events.chunk.ChunkEvent.QuorumMissing;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.ChunkShape;
+import io.cyxcloud.events.state.StreamPhase;
 import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.StreamId;
@@ -62,7 +63,13 @@ public record GarbageDecider(
                     ? new StreamDecision(StreamFold.leaseStarted(row, watermarkMs, limits))
                     : postpone(row);
         }
-        return switch (StreamFold.due(row, logMs, limits)) {
+        StreamFold.Due due = StreamFold.due(row, logMs, limits);
+        if (row.phase() == StreamPhase.KEPT
+                && due != StreamFold.Due.DELETE
+                && GenerationDecider.isDeletionDue(row, logMs)) {
+            return GenerationDecider.deleteObsolete(state, stream, row, logMs, limits);
+        }
+        return switch (due) {
             case NOTHING -> new StreamDecision(StreamFold.afterCheck(row, logMs, limits));
             case CHECK -> check(state, stream, row);
 
@@ -91,8 +98,10 @@ public record GarbageDecider(
         List<ChunkDecision> decisions = new ArrayList<>();
         long recheckMs = 0;
         int cost = 0;
-        for (int first = 0; first < row.chunkCount(); first += CHUNKS_PER_READ_MAX) {
-            int count = Math.min(CHUNKS_PER_READ_MAX, row.chunkCount() - first);
+        int start = ChunkId.of(stream, row.generations().current(), 0).index();
+        int end = start + row.chunkCount();
+        for (int first = start; first < end; first += CHUNKS_PER_READ_MAX) {
+            int count = Math.min(CHUNKS_PER_READ_MAX, end - first);
             Map<Integer, ChunkRow> page = new HashMap<>();
             state.chunks(stream, first, count)
                     .forEach(chunk -> page.put(chunk.index(), chunk.row()));

@@ -104,7 +104,8 @@ public final class StreamFold {
                         row.dueMs(),
                         row.nodes(),
                         row.deleteRoundCount(),
-                        row.pack());
+                        row.pack(),
+                        row.reencoded());
         boolean isErased = event instanceof StreamReleased released && released.erased();
         return withNextDueTime(isErased ? erased(after) : after, limits);
     }
@@ -148,6 +149,9 @@ public final class StreamFold {
 
     /** Applies the placement of one of the stream's chunks. */
     static StreamRow placed(StreamRow row, ChunkPlaced placed, GarbageLimits limits) {
+        if (placed.chunk().generation() > 0 && row.placed()) {
+            return row; // Re-encoding must not extend the lease.
+        }
         boolean toBeChecked = row.checkMs() > 0 || row.phase() != StreamPhase.KEPT;
         if (row.placed() && row.leaseEndMs() >= placed.leaseEndMs() && toBeChecked) {
             return row;
@@ -168,7 +172,8 @@ public final class StreamFold {
                         row.dueMs(),
                         row.nodes(),
                         row.deleteRoundCount(),
-                        row.pack()),
+                        row.pack(),
+                        row.reencoded()),
                 limits);
     }
 
@@ -217,7 +222,8 @@ public final class StreamFold {
                         0,
                         row.nodes(),
                         0,
-                        null),
+                        null,
+                        row.reencoded()),
                 limits);
     }
 
@@ -264,7 +270,8 @@ public final class StreamFold {
                         row.phase() == StreamPhase.KEPT || isBeingDeleted(row) ? row.dueMs() : 0,
                         row.nodes(),
                         row.deleteRoundCount(),
-                        row.pack()),
+                        row.pack(),
+                        row.reencoded()),
                 limits);
     }
 
@@ -367,7 +374,8 @@ public final class StreamFold {
                 Math.max(1, dueMs),
                 nodes,
                 deleteAttempts,
-                row.pack());
+                row.pack(),
+                row.reencoded());
     }
 
     /** Returns the time at which a stream without owners may be deleted, or 0 for never. */
@@ -397,7 +405,8 @@ public final class StreamFold {
                 dueMs = Math.min(dueMs, row.checkMs());
             }
         }
-        return row.withDue(dueMs);
+        long deleteMs = row.generations().deleteMs();
+        return row.withDue(deleteMs > 0 && (dueMs == 0 || deleteMs < dueMs) ? deleteMs : dueMs);
     }
 
     private static List<OwnerId> with(List<OwnerId> owners, OwnerId owner) {

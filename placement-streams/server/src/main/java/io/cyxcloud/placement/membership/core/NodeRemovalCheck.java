@@ -4,8 +4,10 @@ import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.selection.core.FaultTolerance;
+import io.cyxcloud.placement.selection.core.Protection;
 import io.cyxcloud.placement.selection.core.StandardClass;
 import java.util.List;
 
@@ -35,7 +37,7 @@ final class NodeRemovalCheck {
     /**
      * Checks that a node's shards fit on the remaining nodes. Every storage class that can be
      * placed now must still have enough nodes in enough datacenters, and the remaining nodes must
-     * have enough free space.
+     * have enough free space. STANDARD may change its scheme, and its data is then re-encoded.
      *
      * @param unusedClasses the names of storage classes that are exempt from the check
      */
@@ -51,15 +53,32 @@ final class NodeRemovalCheck {
                         .filter(other -> !other.id().equals(node.id()) && stays(other))
                         .toList();
         ClusterMap remainingMap = new ClusterMap(map.epoch(), remaining);
+        if (remaining.isEmpty()) {
+            return node.id() + " is the last node that can store data. Add a node first";
+        }
+        ClusterMap members =
+                new ClusterMap(
+                        map.epoch(),
+                        StandardClass.members(map).stream()
+                                .filter(other -> !other.id().equals(node.id()))
+                                .toList());
         for (StorageClass storageClass : classes) {
-            String rejection = FaultTolerance.of(remainingMap, storageClass).rejectionReason();
+            String rejection =
+                    FaultTolerance.of(remainingMap, StandardClass.fit(members, storageClass))
+                            .rejectionReason();
             if (!rejection.isEmpty()
                     && !unusedClasses.contains(storageClass.label())
-                    && FaultTolerance.of(map, storageClass).rejectionReason().isEmpty()) {
+                    && FaultTolerance.of(map, StandardClass.fit(map, storageClass))
+                            .rejectionReason()
+                            .isEmpty()) {
                 return "without %s, %s. Add a node first".formatted(node.id(), rejection)
                         + "; or, if nothing is stored as %s, pass --unused %s"
                                 .formatted(storageClass.label(), storageClass.label());
             }
+        }
+        RedundancyScheme stored = StandardClass.of(beforeDrains(map)).scheme();
+        if (!stored.equals(StandardClass.of(members).scheme())) {
+            return checkReencoding(map, members, node, stored, liveness);
         }
         // Data on other draining nodes is moving to the same remaining nodes.
         long neededBytes =
@@ -126,6 +145,47 @@ final class NodeRemovalCheck {
             }
         }
         return "";
+    }
+
+    /** Checks that all data fits on the members with their scheme, assuming that it is STANDARD. */
+    private static String checkReencoding(
+            ClusterMap map,
+            ClusterMap members,
+            NodeInfo node,
+            RedundancyScheme stored,
+            NodeLiveness liveness) {
+        long usedBytes =
+                map.nodes().stream()
+                        .filter(other -> other.health().shardsAvailable())
+                        .mapToLong(liveness::usedBytes)
+                        .sum();
+        long dataBytes = usedBytes / stored.totalShards() * stored.dataShards();
+        Protection after = Protection.of(members);
+        long usableBytes = after.usableBytes() / 1_000 * FILLED_PERMILLE_MAX;
+        return dataBytes <= usableBytes
+                ? ""
+                : "without %s, STANDARD becomes %s, which holds only %d MiB of the %d MiB stored"
+                                .formatted(
+                                        node.id(),
+                                        after.scheme(),
+                                        usableBytes >> MIB_BITS,
+                                        dataBytes >> MIB_BITS)
+                        + ". Add a node or delete data first";
+    }
+
+    /** Returns the map as it was before the drains in progress, whose data has yet to move. */
+    private static ClusterMap beforeDrains(ClusterMap map) {
+        return new ClusterMap(
+                map.epoch(),
+                map.nodes().stream()
+                        .map(node ->
+                                new NodeInfo(
+                                        node.id(),
+                                        node.location(),
+                                        node.endpoint(),
+                                        node.capacityBytes(),
+                                        node.health()))
+                        .toList());
     }
 
     private static boolean stays(NodeInfo node) {

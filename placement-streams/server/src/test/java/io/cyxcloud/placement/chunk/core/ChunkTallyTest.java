@@ -113,6 +113,7 @@ class ChunkTallyTest {
     }
 
     private static ChunkCount count(int available, int survived, boolean settling, long chunks) {
-        return new ChunkCount("COMPACT", 6, available, survived, settling, chunks, 1_000 * chunks);
+        return new ChunkCount(
+                ChunkTally.coding(SHAPE), available, survived, settling, chunks, 1_000 * chunks);
     }
 }

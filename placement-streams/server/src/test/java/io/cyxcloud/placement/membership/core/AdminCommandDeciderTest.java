@@ -250,13 +250,25 @@ class AdminCommandDeciderTest {
         assertRejected(drain(node(1)), "LOCAL needs 16 nodes", "Add a node", "--unused LOCAL");
         var _ = drain(node(1), "LOCAL");
         var _ = drain(node(2), "LOCAL");
-        assertRejected(
-                drain(node(3), "LOCAL"),
-                "STANDARD needs 14 nodes",
-                "Add a node",
-                "--unused STANDARD");
-        assertAccepted(drain(node(3), "LOCAL", "STANDARD"), new NodeDraining(node(3), nowMs));
+        assertAccepted(drain(node(3), "LOCAL"), new NodeDraining(node(3), nowMs));
         assertRejected(drain(node(4), "GOLD"), "GOLD", "COMPACT");
+    }
+
+    @Test
+    void aDrainMayShrinkStandardWhileTheDataFits() {
+        membership = new MembershipDecider(ClusterMap.EMPTY, MembershipLimits.DEFAULT, PARTITIONS);
+        nodes = 4; // RS(2,2) holds two nodes' worth of data, and RS(1,2) on three nodes one.
+        for (int i = 0; i < nodes; i++) {
+            used.put(node(i), CAPACITY / 2);
+        }
+        var _ = advance(3_000);
+        assertRejected(drain(N0), "STANDARD becomes RS(1,2)", "Add a node or delete data");
+        used.replaceAll((_, _) -> CAPACITY * 2 / 5);
+        var _ = advance(1_000);
+        for (int i = 0; i < 3; i++) {
+            assertAccepted(drain(node(i)), new NodeDraining(node(i), nowMs));
+        }
+        assertRejected(drain(node(3)), "the last node");
     }
 
     @Test

@@ -1,0 +1,243 @@
+package io.cyxcloud.ingest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
+import io.cyxcloud.events.object.ObjectBody.Packed;
+import io.cyxcloud.events.object.StreamOrigin;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.ingest.api.BodySink;
+import io.cyxcloud.ingest.api.BodySource;
+import io.cyxcloud.ingest.api.IngestConfig;
+import io.cyxcloud.ingest.api.StreamWriter;
+import io.cyxcloud.ingest.core.ChunkSizing;
+import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.rebuild.ChunkReencoder;
+import io.cyxcloud.testkit.Seeds;
+import io.netty.buffer.ByteBufUtil;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that every reader works on re-encoded chunks after the old shards are gone. */
+class ChunkReencoderTest {
+    private static final int MIB = 1 << 20;
+    private static final long MEMORY = 32L * MIB;
+    private static final int NEVER_MS = 600_000;
+    private static final IngestConfig CONFIG =
+            new IngestConfig(
+                    new ChunkSizing.Fixed(2 * MIB),
+                    0,
+                    MEMORY,
+                    2,
+                    2,
+                    NEVER_MS,
+                    NEVER_MS,
+                    NEVER_MS,
+                    NEVER_MS,
+                    NEVER_MS);
+    private static final StreamOrigin ORIGIN =
+            new StreamOrigin("b", "k", null, 0, Map.of(), Map.of(), Map.of(), null);
+    private static final List<RedundancyScheme> SCHEMES =
+            List.of(
+                    new RedundancyScheme(1, 1, 2, 2),
+                    new RedundancyScheme(3, 3, 4, 4),
+                    new RedundancyScheme(7, 2, 8, 8));
+
+    @TempDir private Path directory;
+    private final Random random = new Random(Seeds.next());
+    private final SimulatedCluster cluster =
+            new SimulatedCluster(14, new Random(random.nextLong()));
+    private final ChunkReencoder reencoder =
+            new ChunkReencoder(CONFIG, cluster, cluster, cluster, "repair");
+    private DataPath path;
+
+    @BeforeEach
+    void open() throws IOException {
+        var keys = FileKeyProvider.open(directory.resolve("kek"));
+        path = new DataPath(CONFIG, cluster, cluster, keys, cluster, "gateway");
+    }
+
+    @AfterEach
+    void releasesAllMemory() {
+        try (cluster) {
+            await().pollInterval(Duration.ofMillis(5))
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> path.freeBytes() == MEMORY && path.usedBytes() == 0);
+        }
+    }
+
+    @Test
+    void streamsKeepTheirBytesAndLabels() throws IOException {
+        for (int size : new int[] {1, 2 * MIB + random.nextInt(1, 100_000)}) {
+            byte[] body = bytes(size);
+            StreamManifest labelled = write(path.writer().withOrigin(ORIGIN), body);
+            StreamManifest plain = write(path.writer(), body);
+            var label = path.labels().read(chunks(labelled.stream()).getLast()).orElseThrow();
+            for (RedundancyScheme scheme : SCHEMES) {
+                reencode(labelled.stream(), false, scheme);
+                reencode(plain.stream(), false, scheme);
+                assertThat(read(labelled, () -> {})).isEqualTo(body);
+                assertThat(read(plain, () -> {})).isEqualTo(body);
+                assertThat(path.labels().read(chunks(labelled.stream()).getLast())).contains(label);
+            }
+        }
+    }
+
+    @Test
+    void aPackKeepsItsEntriesAndIndex() throws IOException {
+        byte[] body = bytes(random.nextInt(200_000, 250_000));
+        Packed entry =
+                Objects.requireNonNull(
+                        path.packedBodies()
+                                .withOrigin(ORIGIN)
+                                .tryStore(StorageClass.STANDARD, source(body), body.length));
+        awaitAllShards(entry.pack());
+        var index = path.packs().index(chunks(entry.pack()).getFirst()).orElseThrow();
+        for (RedundancyScheme scheme : SCHEMES) {
+            reencode(entry.pack(), true, scheme);
+            ChunkLocation location = chunks(entry.pack()).getFirst();
+            assertThat(path.packs().index(location)).contains(index);
+            assertThat(path.packs().ciphertexts(location, List.of(entry))).hasSize(1);
+            cluster.locateCount.set(0);
+            for (int i = 0; i < 2; i++) {
+                var out = new ByteArrayOutputStream();
+                path.packedBodies().read(entry, 0, body.length, sink(out, () -> {}));
+                assertThat(out.toByteArray()).isEqualTo(body);
+            }
+            assertThat(cluster.locateCount).as("the new location is remembered").hasValue(1);
+        }
+    }
+
+    @Test
+    void aReadContinuesInTheNewGeneration() throws IOException {
+        byte[] body = bytes(10 * MIB);
+        StreamManifest stream = write(path.writer(), body);
+        List<ChunkLocation> old = copy(stream.stream(), false, SCHEMES.get(1));
+
+        assertThat(read(stream, () -> switchFrom(old))).isEqualTo(body);
+    }
+
+    @Test
+    void lostAndSilentlyCorruptShardsAreNotCopied() throws IOException {
+        byte[] body = bytes(MIB);
+        StreamManifest stream = write(path.writer(), body);
+        ChunkId chunk = new ChunkId(stream.stream(), 0);
+        cluster.lose(new ShardId(chunk, 1));
+        cluster.flipSilently(new ShardId(chunk, 4));
+
+        reencode(stream.stream(), false, SCHEMES.getFirst());
+
+        assertThat(read(stream, () -> {})).isEqualTo(body);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> cluster.reports.stream().anyMatch(ShardCorrupt.class::isInstance));
+    }
+
+    @Test
+    void anUnreadableChunkIsNotPlacedAgain() throws IOException {
+        StreamManifest stream = write(path.writer(), bytes(MIB));
+        for (int index = 0; index < 5; index++) {
+            cluster.flipSilently(new ShardId(new ChunkId(stream.stream(), 0), index));
+        }
+
+        assertThatThrownBy(() -> copy(stream.stream(), false, SCHEMES.getFirst()))
+                .isInstanceOf(IngestException.class);
+        assertThat(cluster.placements).allMatch(event -> event.chunk().generation() == 0);
+    }
+
+    private void reencode(StreamId stream, boolean pack, RedundancyScheme scheme)
+            throws IOException {
+        switchFrom(copy(stream, pack, scheme));
+        awaitAllShards(stream);
+        assertThat(chunks(stream)).isNotEmpty().allMatch(chunk -> chunk.scheme().equals(scheme));
+    }
+
+    /** Writes the next generation, and returns the chunks of the current one. */
+    private List<ChunkLocation> copy(StreamId stream, boolean pack, RedundancyScheme scheme)
+            throws IOException {
+        List<ChunkLocation> old = chunks(stream);
+        for (ChunkLocation from : old) {
+            ChunkId to = ChunkId.of(stream, from.chunk().generation() + 1, from.chunk().position());
+            reencoder.copy(from, pack, to, StorageClass.STANDARD.withScheme(scheme));
+        }
+        return old;
+    }
+
+    private void switchFrom(List<ChunkLocation> old) {
+        for (ChunkLocation at : old) {
+            cluster.generations.put(at.chunk().stream(), at.chunk().generation() + 1);
+            at.shards().forEach(shard -> cluster.lose(new ShardId(at.chunk(), shard.index())));
+        }
+    }
+
+    private List<ChunkLocation> chunks(StreamId stream) {
+        return cluster.locate(stream, 0, 100);
+    }
+
+    private void awaitAllShards(StreamId stream) {
+        await().pollInterval(Duration.ofMillis(2))
+                .atMost(Duration.ofMinutes(1))
+                .until(() ->
+                        chunks(stream).stream()
+                                .allMatch(at ->
+                                        at.health().availableCount() == at.scheme().totalShards()));
+    }
+
+    private StreamManifest write(StreamWriter writer, byte[] body) throws IOException {
+        StreamId stream = new StreamId(UUID.randomUUID());
+        StreamManifest written =
+                writer.write(stream, StorageClass.STANDARD, source(body), body.length);
+        awaitAllShards(stream);
+        return written;
+    }
+
+    private byte[] read(StreamManifest stream, Runnable onBytes) throws IOException {
+        var out = new ByteArrayOutputStream();
+        path.reader().read(List.of(stream), 0, stream.lengthBytes(), sink(out, onBytes));
+        return out.toByteArray();
+    }
+
+    private static BodySink sink(ByteArrayOutputStream out, Runnable onBytes) {
+        return bytes -> {
+            out.writeBytes(ByteBufUtil.getBytes(bytes));
+            bytes.release();
+            onBytes.run();
+        };
+    }
+
+    private static BodySource source(byte[] body) {
+        ByteBuffer rest = ByteBuffer.wrap(body);
+        return into -> {
+            int count = Math.min(rest.remaining(), into.remaining());
+            into.put(rest.slice(rest.position(), count));
+            rest.position(rest.position() + count);
+            return count == 0 ? -1 : count;
+        };
+    }
+
+    private byte[] bytes(int size) {
+        byte[] body = new byte[size];
+        random.nextBytes(body);
+        return body;
+    }
+}

@@ -1,0 +1,129 @@
+package io.cyxcloud.repair.core.reencode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.placement.selection.core.StandardClass;
+import io.cyxcloud.repair.core.reencode.ReencodeSchedule.Outcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Tests when re-encoding runs, how fast, and whether it fits. */
+class ReencodeScheduleTest {
+    private static final long AFTER_MS = 5_000;
+    private static final long CAPACITY = 1_000_000;
+
+    private final ReencodeSchedule schedule = new ReencodeSchedule(AFTER_MS);
+    private long epoch;
+
+    @Test
+    void waitsUntilAllMembersHaveBeenUnchangedAndUp() {
+        assertThat(schedule.observe(map(3, NodeHealth.HEALTHY), 0)).isTrue();
+        assertThat(schedule.observe(map(4, NodeHealth.HEALTHY), 4_000)).isTrue();
+        assertThat(schedule.isDue(8_999)).isFalse();
+        assertThat(schedule.observe(map(4, NodeHealth.DEGRADED), 8_999)).isFalse();
+        assertThat(schedule.isDue(9_000)).isTrue();
+
+        assertThat(schedule.observe(map(4, NodeHealth.FAILED), 10_000)).isTrue();
+        assertThat(schedule.isDue(99_000)).isFalse();
+        assertThat(schedule.observe(map(4, NodeHealth.HEALTHY), 100_000)).isTrue();
+        assertThat(schedule.isDue(104_999)).isFalse();
+        assertThat(schedule.isDue(105_000)).isTrue();
+    }
+
+    @Test
+    void stopsScanningUntilTheMembersChange() {
+        var _ = schedule.observe(map(4, NodeHealth.HEALTHY), 0);
+        int passCount = 0;
+        long nowMs = 0;
+        for (; nowMs < 7 * 86_400_000L; nowMs += 60_000) {
+            if (schedule.isDue(nowMs)) {
+                schedule.passEnded(Outcome.NOTHING_LEFT, nowMs);
+                passCount++;
+            }
+        }
+        assertThat(passCount).isEqualTo(4);
+        var _ = schedule.observe(map(4, NodeHealth.FAILED), nowMs);
+        var _ = schedule.observe(map(4, NodeHealth.HEALTHY), nowMs);
+        assertThat(schedule.isDue(nowMs + AFTER_MS)).isFalse();
+        var _ = schedule.observe(map(4, NodeHealth.OFFLINE), nowMs);
+        assertThat(schedule.isDue(nowMs + AFTER_MS)).isTrue();
+    }
+
+    @Test
+    void backsOffWhileBlocked() {
+        var _ = schedule.observe(map(4, NodeHealth.HEALTHY), 0);
+        for (int i = 0; i < 20; i++) {
+            schedule.passEnded(Outcome.BLOCKED, AFTER_MS);
+        }
+        assertThat(schedule.isDue(AFTER_MS + 599_999)).isFalse();
+        assertThat(schedule.isDue(AFTER_MS + 600_000)).isTrue();
+    }
+
+    @Test
+    void foregroundLoadStretchesTheBudget() {
+        var limits = new ReencodeLimits(0, 3_600_000, 0);
+        assertThat(limits.allottedMs(500, 1)).isEqualTo(500);
+        assertThat(limits.allottedMs(500, 0.25)).isEqualTo(2_000);
+    }
+
+    @Test
+    void leavesAReserveOnEveryWritableNode() {
+        ClusterMap map = map(4, NodeHealth.HEALTHY);
+        StorageClass target = StandardClass.of(map); // k = 2
+        Map<NodeId, Heartbeat> heartbeats = new HashMap<>();
+        assertThat(ReencodeSpace.tightNode(map, heartbeats, target, 0)).isPresent();
+        for (NodeInfo node : map.nodes()) {
+            long usedBytes = heartbeats.isEmpty() ? 970_000 : 0;
+            heartbeats.put(
+                    node.id(),
+                    new Heartbeat(
+                            node.id(),
+                            node.location(),
+                            node.endpoint(),
+                            CAPACITY,
+                            usedBytes,
+                            0,
+                            0,
+                            1,
+                            "",
+                            "test",
+                            0,
+                            "",
+                            0,
+                            0,
+                            0,
+                            0));
+        }
+
+        assertThat(ReencodeSpace.tightNode(map, heartbeats, target, 20_000)).isEmpty();
+        assertThat(ReencodeSpace.tightNode(map, heartbeats, target, 20_001))
+                .contains(new NodeId("n0"));
+        assertThat(ReencodeSpace.tightNode(map(4, NodeHealth.DEGRADED), heartbeats, target, 20_001))
+                .isEmpty();
+    }
+
+    private ClusterMap map(int nodeCount, NodeHealth ofFirst) {
+        List<NodeInfo> nodes = new ArrayList<>();
+        for (int i = 0; i < nodeCount; i++) {
+            nodes.add(
+                    new NodeInfo(
+                            new NodeId("n" + i),
+                            new NodeLocation("dc", "rack"),
+                            new NodeEndpoint("localhost", 1 + i),
+                            CAPACITY,
+                            i == 0 ? ofFirst : NodeHealth.HEALTHY));
+        }
+        return new ClusterMap(++epoch, nodes);
+    }
+}
