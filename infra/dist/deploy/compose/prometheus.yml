@@ -1,4 +1,4 @@
-# Scrapes the processes of compose.yaml.
+# Scrapes the processes of separate-roles.yaml.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -2,9 +2,12 @@
 # deploy/container/image builds the same image without a base image from a registry.
 FROM debian:12-slim
 RUN useradd --uid 10001 --user-group --home-dir /var/lib/cyxcloud cyxcloud \
- && install -d -o cyxcloud -g cyxcloud /var/lib/cyxcloud /etc/cyxcloud
+ && install -d -o cyxcloud -g cyxcloud /var/lib/cyxcloud /etc/cyxcloud /data /data1 /data2 /data3 /data4
 COPY . /opt/cyxcloud
+RUN ln -s /opt/cyxcloud/cyxcloud /usr/bin/cyxcloud
 USER cyxcloud
 WORKDIR /var/lib/cyxcloud
 ENTRYPOINT ["/opt/cyxcloud/deploy/container/enter"]
-CMD ["dev"]
+EXPOSE 9000 9001
+HEALTHCHECK --start-period=5m CMD ["/opt/cyxcloud/deploy/container/ready"]
+CMD ["server", "/data"]

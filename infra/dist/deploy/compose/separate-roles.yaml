@@ -1,5 +1,6 @@
 # 3 brokers, 3 metadata instances, 14 storage nodes in 4 datacenters, 2 gateways, repair and a
-# console, one per container. Run `docker compose up -d`. S3 is then at http://127.0.0.1:9000, and
+# console, one per container. Run `export COMPOSE_FILE=separate-roles.yaml` and
+# `docker compose up -d`. S3 is then at http://127.0.0.1:9000, and
 # `docker compose exec gateway-1 cat /etc/cyxcloud/credentials` prints the key pair.
 # `docker compose run --rm topics status` runs a command as the operator.
 #
@@ -12,6 +13,7 @@
 # several machines, give each process only its own files, as listed by `cyxcloud init`.
 x-cyxcloud: &cyxcloud
   image: ${CYXCLOUD_IMAGE:-cyxcloud}
+  healthcheck: {disable: true} # roles with a health endpoint override this
   volumes:
     - secrets:/etc/cyxcloud
     - data:/var/lib/cyxcloud
