@@ -143,7 +143,10 @@ public final class CyxCloud {
 
     /** Builds a command line with all subcommands. */
     public static CommandLine commandLine() {
-        return commandLine(withProviders(COMMANDS));
+        List<Object> commands = new ArrayList<>(COMMANDS);
+        ServiceLoader.load(CommandProvider.class)
+                .forEach(provider -> commands.add(provider.command()));
+        return commandLine(commands);
     }
 
     /** Returns as much of a command as the list of commands shows. */
@@ -154,20 +157,13 @@ public final class CyxCloud {
         return spec;
     }
 
-    private static List<Object> withProviders(List<?> own) {
-        List<Object> commands = new ArrayList<>(own);
-        ServiceLoader.load(CommandProvider.class)
-                .forEach(provider -> commands.add(provider.command()));
-        return commands;
-    }
-
     /**
      * Builds a command line with only the requested subcommand, if it is known. Scanning the
      * annotations of all commands takes longer than most commands run.
      */
     static CommandLine commandLineFor(String... arguments) {
         if (HELP_OPTIONS.containsAll(List.of(arguments))) {
-            return commandLine(withProviders(COMMANDS.stream().map(CyxCloud::summary).toList()));
+            return commandLine(COMMANDS.stream().map(CyxCloud::summary).toList());
         }
         return COMMANDS.stream()
                 .filter(_ -> arguments.length > 0 && !NEED_ALL_COMMANDS.contains(arguments[0]))
