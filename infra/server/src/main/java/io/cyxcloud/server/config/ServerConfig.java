@@ -16,4 +16,9 @@ public record ServerConfig(
                 @Range(min = 0, max = 65_400)
                 int firstPort,
         @Doc("comma-separated buckets to create at startup unless they exist") @Default("")
-                List<String> buckets) {}
+                List<String> buckets,
+        @Doc(
+                        "comma-separated HOST or HOST:PORT at which to look for machines that are"
+                                + " not at their last known address")
+                @Default("")
+                List<String> peers) {}

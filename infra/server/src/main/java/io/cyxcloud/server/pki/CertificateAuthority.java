@@ -173,6 +173,18 @@ public final class CertificateAuthority {
      * @param hosts the DNS names and IP addresses to include in addition to localhost and 127.0.0.1
      */
     public TlsFiles issue(PeerIdentity subject, List<String> hosts) throws IOException {
+        return issue(subject, hosts, true);
+    }
+
+    /**
+     * Issues a certificate that the issuance record omits, and that therefore cannot be revoked.
+     */
+    public TlsFiles issueUnrecorded(PeerIdentity subject, List<String> hosts) throws IOException {
+        return issue(subject, hosts, false);
+    }
+
+    private TlsFiles issue(PeerIdentity subject, List<String> hosts, boolean isRecorded)
+            throws IOException {
         TlsFiles files = files(subject);
         try {
             KeyPair pair = generate();
@@ -202,7 +214,9 @@ public final class CertificateAuthority {
             builder.addExtension(
                     Extension.subjectAlternativeName, false, alternativeNames(subject, hosts));
             X509Certificate issued = sign(builder, key);
-            record(issued);
+            if (isRecorded) {
+                record(issued);
+            }
             // Processes that watch these files reload only once the certificate and key match.
             PemFiles.write(files.certificate(), issued);
             PemFiles.write(files.key(), pair.getPrivate());

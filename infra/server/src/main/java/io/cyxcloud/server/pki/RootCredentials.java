@@ -56,16 +56,13 @@ public record RootCredentials(String accessKey, String secret) {
     /** Generates credentials and writes them to a file that only the owner can read. */
     public static RootCredentials generate(Path file) throws IOException {
         RootCredentials credentials = random();
-        PemFiles.writePrivate(
-                file,
-                "%s%n%s = %s%n%s = %s%n"
-                        .formatted(
-                                PROFILE,
-                                ACCESS_KEY,
-                                credentials.accessKey,
-                                SECRET,
-                                credentials.secret));
+        PemFiles.writePrivate(file, credentials.text());
         return credentials;
+    }
+
+    /** Returns the content of a credentials file, including the secret. */
+    public String text() {
+        return "%s%n%s = %s%n%s = %s%n".formatted(PROFILE, ACCESS_KEY, accessKey, SECRET, secret);
     }
 
     /** Omits the secret. */

@@ -21,13 +21,18 @@ public final class KeySection {
 
     /** Opens the key file, creating it if necessary. Only for a cluster that has no data yet. */
     public static KeyRing open(CyxConfig.Ingest config) throws IOException {
-        Path keyFile = config.keyFile().toAbsolutePath();
+        return open(config.keyFile(), config.keyPassphrase());
+    }
+
+    /** Opens a key file in the same way, with a passphrase file unless that path is empty. */
+    public static KeyRing open(Path file, Path passphrase) throws IOException {
+        Path keyFile = file.toAbsolutePath();
         DurableFiles.createParents(keyFile);
         try {
-            if (config.keyPassphrase().toString().isEmpty()) {
+            if (passphrase.toString().isEmpty()) {
                 return FileKeyProvider.open(keyFile);
             }
-            return FileKeyProvider.open(keyFile, config.keyPassphrase());
+            return FileKeyProvider.open(keyFile, passphrase);
         } catch (NoSuchFileException e) {
             throw new OperatorException(e.getFile() + " does not exist (ingest.keyPassphrase)", e);
         } catch (IngestException e) {

@@ -11,13 +11,13 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /** JSON objects with a {@code crc32c} field that covers the compact form of the other fields. */
-final class CheckedJson {
+public final class CheckedJson {
     private static final String CHECKSUM = "crc32c";
     private static final int SIZE_BYTES_MAX = 4 << 20;
 
     private CheckedJson() {}
 
-    static String encode(Object value) {
+    public static String encode(Object value) {
         ObjectNode fields = Json.MAPPER.valueToTree(value);
         return fields.put(CHECKSUM, checksum(fields)).toPrettyString() + "\n";
     }
@@ -34,7 +34,8 @@ final class CheckedJson {
         return Json.MAPPER.treeToValue(fields, type);
     }
 
-    static <T> T read(Path file, Class<T> type) throws IOException {
+    /** Throws {@link IOException} if the file is missing, malformed or damaged. */
+    public static <T> T read(Path file, Class<T> type) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return decode(new String(in.readNBytes(SIZE_BYTES_MAX), StandardCharsets.UTF_8), type);
         }

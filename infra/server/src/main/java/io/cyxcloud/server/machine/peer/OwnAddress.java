@@ -48,6 +48,11 @@ public final class OwnAddress {
         return isAssigned(known) && !isPlaceholder ? current : towards(peers).orElse(current);
     }
 
+    /** Returns the address of the interface that leads to another machine. */
+    static String reaching(InetAddress peer) {
+        return towards(List.of(text(peer))).orElse("127.0.0.1");
+    }
+
     /** Throws {@link OperatorException} unless the text is the IP address of one host. */
     static InetAddress parse(String configured) {
         try {

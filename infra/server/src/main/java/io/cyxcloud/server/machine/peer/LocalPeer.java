@@ -1,0 +1,104 @@
+package io.cyxcloud.server.machine.peer;
+
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.MachineState;
+import io.cyxcloud.server.machine.core.Roster;
+import io.cyxcloud.server.machine.disk.RosterStore;
+import io.cyxcloud.server.machine.peer.PeerCall.Gossip;
+import io.cyxcloud.server.machine.peer.PeerCall.Vote;
+import io.cyxcloud.server.machine.peer.PeerCall.VoteRequest;
+import io.cyxcloud.server.machine.peer.PeerClient.Target;
+import io.cyxcloud.server.machine.peer.core.Ledger;
+import io.cyxcloud.server.machine.peer.core.Revision;
+import io.cyxcloud.server.machine.peer.core.SharedState;
+import java.io.IOException;
+
+/** This machine's side of exchanges and votes. Blocking and thread-safe. */
+final class LocalPeer {
+    private final RosterStore roster;
+    private final SharedFiles files;
+    private final PeerClient client;
+    private volatile boolean closed;
+
+    LocalPeer(RosterStore roster, SharedFiles files, PeerClient client) {
+        this.roster = roster;
+        this.files = files;
+        this.client = client;
+    }
+
+    int number() {
+        return roster.identity().number();
+    }
+
+    Roster roster() {
+        return roster.current();
+    }
+
+    Ledger ledger() {
+        return files.ledger();
+    }
+
+    Gossip gossip() {
+        return new Gossip(roster(), ledger().committed());
+    }
+
+    /** Stores another machine's knowledge, and returns the combined knowledge. */
+    Gossip merge(Gossip other) throws IOException {
+        requireOpen();
+        var _ = roster.update(own -> other.committed().state().addTo(own.merge(other.roster())));
+        var _ = files.update(ledger -> ledger.learn(other.committed()));
+        return gossip();
+    }
+
+    /** Votes, and returns once the vote is durable. */
+    Vote vote(VoteRequest request) throws IOException {
+        var _ = merge(request.gossip());
+        SharedState proposal = request.proposal();
+        Ledger voted =
+                files.update(ledger ->
+                        proposal == null
+                                ? ledger.promise(request.ballot())
+                                : ledger.accept(new Revision(request.ballot(), proposal)));
+        return new Vote(
+                new Gossip(roster(), voted.committed()), voted.promised(), voted.accepted());
+    }
+
+    /** Exchanges knowledge with another machine, and returns what that machine then knows. */
+    Gossip exchange(Target target) throws IOException {
+        Gossip theirs = call(target, PeerCall.EXCHANGE, gossip());
+        var _ = merge(theirs);
+        return theirs;
+    }
+
+    /** Calls another machine. Records this machine's removal if the response reports it. */
+    <Q, R> R call(Target target, PeerCall<Q, R> call, Q request) throws IOException {
+        requireOpen();
+        try {
+            return client.call(target, call, request, PeerClient.LOCAL_WORK);
+        } catch (PeerClient.RemovedException e) {
+            // Two survivors of --resume have removed each other; neither must stop the other.
+            if (!call.equals(PeerCall.DISMISS)) {
+                markRemoved();
+            }
+            throw e;
+        } catch (OperatorException | IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    void markRemoved() throws IOException {
+        requireOpen();
+        roster.updateSelf(self -> self.withState(MachineState.REMOVED));
+    }
+
+    /** Makes later changes fail, because the disks are about to be unlocked. */
+    void close() {
+        closed = true;
+    }
+
+    private void requireOpen() throws IOException {
+        if (closed) {
+            throw new IOException("m" + number() + " is stopping");
+        }
+    }
+}

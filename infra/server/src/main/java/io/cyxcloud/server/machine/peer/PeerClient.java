@@ -1,0 +1,110 @@
+package io.cyxcloud.server.machine.peer;
+
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.MachineEntry;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import javax.net.ssl.SSLSocket;
+
+/** Calls the peer API, with one connection per call. Blocking and thread-safe. */
+final class PeerClient {
+    /** For calls that the receiver answers alone. */
+    static final Duration LOCAL_WORK = Duration.ofSeconds(20);
+
+    /** For calls that need a vote. */
+    static final Duration CLUSTER_WORK = Duration.ofSeconds(90);
+
+    private static final int CONNECT_MS = 2_000;
+
+    /** The receiver has removed the calling machine from the cluster. */
+    static final class RemovedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        RemovedException(String message) {
+            super(message);
+        }
+    }
+
+    /**
+     * A server to call.
+     *
+     * @param accepts selects the machine numbers that may answer; others are sent nothing
+     */
+    record Target(InetSocketAddress address, IntPredicate accepts) {
+        static Target of(MachineEntry machine) {
+            return at(machine.address(), machine);
+        }
+
+        static Target at(String address, MachineEntry machine) {
+            return new Target(
+                    new InetSocketAddress(address, machine.ports().peer()),
+                    number -> number == machine.number());
+        }
+
+        @Override
+        public String toString() {
+            return address.getHostString() + ":" + address.getPort();
+        }
+    }
+
+    private final PeerSockets sockets;
+
+    PeerClient(PeerSockets sockets) {
+        this.sockets = sockets;
+    }
+
+    /**
+     * Makes a call.
+     *
+     * @throws OperatorException if the receiver rejects it
+     * @throws IOException if its outcome is unknown
+     */
+    <Q, R> R call(Target target, PeerCall<Q, R> call, Q request, Duration timeout)
+            throws IOException {
+        PeerFrame response;
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(target.address(), CONNECT_MS);
+            socket.setTcpNoDelay(true);
+            CompletableFuture<Boolean> finished = PeerFrame.closeAfter(socket, timeout);
+            try {
+                SSLSocket tls = sockets.secure(socket, true);
+                int machine = PeerSockets.peerOf(tls).map(PeerSockets::machineOf).orElse(0);
+                if (machine == 0 || !target.accepts().test(machine)) {
+                    throw new IOException("another machine has the address " + target);
+                }
+                PeerFrame.of(call.name(), request).write(tls);
+                response = PeerFrame.read(tls, PeerFrame.SIZE_BYTES_MAX);
+            } catch (IOException e) {
+                throw finished.isDone()
+                        ? new IOException("no response in " + timeout.toSeconds() + " s", e)
+                        : e;
+            } finally {
+                finished.complete(true);
+            }
+        }
+        return switch (response.label()) {
+            case PeerFrame.OK -> response.content(call.response());
+            case PeerFrame.REJECTED -> throw new OperatorException(response.content(String.class));
+            case PeerFrame.REMOVED -> throw new RemovedException(response.content(String.class));
+            default -> throw new IOException(response.content(String.class));
+        };
+    }
+
+    /** Runs a blocking action for each input in parallel, and returns the results in order. */
+    static <T, R> List<R> inParallel(List<T> inputs, Function<T, R> action) {
+        List<CompletableFuture<R>> results =
+                inputs.stream()
+                        .map(input ->
+                                CompletableFuture.supplyAsync(
+                                        () -> action.apply(input), Thread::startVirtualThread))
+                        .toList();
+        return results.stream().map(CompletableFuture::join).toList();
+    }
+}

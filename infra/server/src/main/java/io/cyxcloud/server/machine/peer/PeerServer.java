@@ -1,0 +1,152 @@
+package io.cyxcloud.server.machine.peer;
+
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.peer.PeerCall.Caller;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntPredicate;
+import javax.net.ssl.SSLSocket;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves the peer API, with a virtual thread for each connection. Thread-safe. */
+final class PeerServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
+    private static final int CONNECTIONS_MAX = 128;
+    private static final int ANONYMOUS_BYTES_MAX = 4_096;
+    private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(200);
+
+    /** Throws {@link OperatorException} to reject a request. */
+    interface Handler<Q, R> {
+        R handle(Q request) throws IOException, InterruptedException;
+    }
+
+    record Route<Q, R>(PeerCall<Q, R> call, Handler<Q, R> handler) {
+        private PeerFrame respond(PeerFrame request) throws IOException, InterruptedException {
+            return PeerFrame.of(PeerFrame.OK, handler.handle(request.content(call.request())));
+        }
+    }
+
+    private final ServerSocket listener = new ServerSocket();
+    private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
+    private final PeerSockets sockets;
+    private final IntPredicate isRemoved;
+    private final List<Route<?, ?>> routes;
+    private final Thread acceptor;
+
+    /**
+     * Starts to serve.
+     *
+     * @param isRemoved selects the machines whose calls are rejected
+     */
+    PeerServer(
+            InetSocketAddress address,
+            PeerSockets sockets,
+            IntPredicate isRemoved,
+            List<Route<?, ?>> routes)
+            throws IOException {
+        this.sockets = sockets;
+        this.isRemoved = isRemoved;
+        this.routes = List.copyOf(routes);
+        try {
+            listener.setReuseAddress(true);
+            listener.bind(address, CONNECTIONS_MAX);
+        } catch (BindException e) {
+            listener.close();
+            throw new OperatorException(
+                    "cannot listen on %s:%d for other machines: %s"
+                            .formatted(address.getHostString(), address.getPort(), e.getMessage()),
+                    e);
+        }
+        acceptor = Thread.ofPlatform().daemon().name("peer-accept").start(this::accept);
+    }
+
+    /** Frees the port before it returns. */
+    @Override
+    public void close() {
+        PeerFrame.closeQuietly(listener);
+        try {
+            acceptor.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        connections.forEach(PeerFrame::closeQuietly);
+    }
+
+    private void accept() {
+        while (!listener.isClosed()) {
+            try {
+                Socket socket = listener.accept();
+                if (connections.size() >= CONNECTIONS_MAX) {
+                    socket.close();
+                } else {
+                    connections.add(socket);
+                    Thread.ofVirtual().name("peer-request").start(() -> serve(socket));
+                }
+            } catch (IOException e) {
+                if (!listener.isClosed()) { // out of file descriptors, for example
+                    LockSupport.parkNanos(ACCEPT_BACKOFF.toNanos());
+                }
+            }
+        }
+    }
+
+    private void serve(Socket socket) {
+        CompletableFuture<Boolean> read = PeerFrame.closeAfter(socket, PeerClient.LOCAL_WORK);
+        CompletableFuture<Boolean> written = PeerFrame.closeAfter(socket, PeerClient.CLUSTER_WORK);
+        try (socket) {
+            socket.setTcpNoDelay(true);
+            SSLSocket tls = sockets.secure(socket, false);
+            Optional<PeerIdentity> peer = PeerSockets.peerOf(tls);
+            PeerFrame request =
+                    PeerFrame.read(
+                            tls, peer.isPresent() ? PeerFrame.SIZE_BYTES_MAX : ANONYMOUS_BYTES_MAX);
+            read.complete(true);
+            respond(peer, request).write(tls);
+        } catch (IOException | InterruptedException e) {
+            LOG.debug("a peer connection from {} failed", socket.getInetAddress(), e);
+        } finally {
+            read.complete(true);
+            written.complete(true);
+            connections.remove(socket);
+        }
+    }
+
+    private PeerFrame respond(Optional<PeerIdentity> peer, PeerFrame request)
+            throws IOException, InterruptedException {
+        int machine = peer.map(PeerSockets::machineOf).orElse(0);
+        if (machine != 0 && isRemoved.test(machine)) {
+            return PeerFrame.of(
+                    PeerFrame.REMOVED, "m" + machine + " has been removed from the cluster");
+        }
+        Caller caller =
+                peer.isEmpty() ? Caller.ANYONE : machine == 0 ? Caller.OPERATOR : Caller.MACHINE;
+        Optional<Route<?, ?>> route =
+                routes.stream()
+                        .filter(one -> one.call().name().equals(request.label()))
+                        .filter(one -> caller.compareTo(one.call().caller()) >= 0)
+                        .findFirst();
+        if (route.isEmpty()) {
+            return PeerFrame.of(PeerFrame.REJECTED, "the request is unknown or not permitted");
+        }
+        try {
+            return route.get().respond(request);
+        } catch (OperatorException | IllegalArgumentException e) {
+            return PeerFrame.of(PeerFrame.REJECTED, String.valueOf(e.getMessage()));
+        } catch (IOException | UncheckedIOException e) {
+            return PeerFrame.of(PeerFrame.UNAVAILABLE, String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,229 @@
+package io.cyxcloud.server.machine.peer;
+
+import io.cyxcloud.server.config.ServerConfig;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.MachineEntry;
+import io.cyxcloud.server.machine.core.MachineState;
+import io.cyxcloud.server.machine.core.Roster;
+import io.cyxcloud.server.machine.disk.RosterStore;
+import io.cyxcloud.server.machine.peer.core.SharedState;
+import io.cyxcloud.server.pki.RootCredentials;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.InetSocketAddress;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects a running machine to the others. It serves the peer API, spreads changes of the roster
+ * and the shared files, announces this machine's address and renews its certificates. Thread-safe.
+ */
+public final class PeerService implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerService.class);
+    private static final Duration RENEWAL_PERIOD = Duration.ofHours(1);
+
+    /** For the address, and for a vote whose proposer has stopped. */
+    private static final Duration CHECK_PERIOD = Duration.ofSeconds(5);
+
+    private final ServerConfig config;
+    private final RosterStore roster;
+    private final SharedFiles files;
+    private final LocalPeer local;
+    private final Agreement agreement;
+    private final PeerLinks links;
+    private final PeerServer server;
+    private final Semaphore wakeups = new Semaphore(0);
+    private volatile boolean closed;
+
+    private PeerService(ServerConfig config, RosterStore roster, SharedFiles files, Clock clock)
+            throws IOException {
+        this.config = config;
+        this.roster = roster;
+        this.files = files;
+        requireMember();
+        announceAddress();
+        PeerSockets sockets =
+                PeerSockets.of(files.certificate(PeerSockets.identityOf(roster.self().number())));
+        this.local = new LocalPeer(roster, files, new PeerClient(sockets));
+        this.agreement = new Agreement(local);
+        this.links = new PeerLinks(local, config.peers());
+        int port = roster.self().ports().peer();
+        this.server =
+                new PeerServer(
+                        config.address().isEmpty()
+                                ? new InetSocketAddress(port)
+                                : new InetSocketAddress(OwnAddress.parse(config.address()), port),
+                        sockets,
+                        number -> isRemoved(roster.current(), number),
+                        new PeerRoutes(roster, local, agreement, clock).all());
+    }
+
+    /**
+     * Starts the service, and returns once this machine has the newest keys and roster of every
+     * machine that responds. Roles must start afterwards.
+     *
+     * @param fatal receives a message, on any thread, if this machine is removed later
+     * @throws OperatorException if this machine has been removed, or its port is in use
+     */
+    public static PeerService start(
+            ServerConfig config, RosterStore roster, SharedFiles files, Consumer<String> fatal)
+            throws IOException {
+        return start(config, roster, files, fatal, Clock.systemUTC());
+    }
+
+    /** Starts with the clock by which join tokens expire. */
+    static PeerService start(
+            ServerConfig config,
+            RosterStore roster,
+            SharedFiles files,
+            Consumer<String> fatal,
+            Clock clock)
+            throws IOException {
+        PeerService service = new PeerService(config, roster, files, clock);
+        try {
+            roster.listen(_ -> service.onChange());
+            files.listen(service::onChange);
+            service.links.wake();
+            service.links.awaitFirstAttempts(PeerClient.LOCAL_WORK);
+            service.requireMember();
+            service.completePendingVote();
+            Thread.ofVirtual().name("peer-maintenance").start(() -> service.maintain(fatal));
+            return service;
+        } catch (InterruptedException e) {
+            service.close();
+            throw interrupted();
+        } catch (RuntimeException e) {
+            service.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Changes the root credentials of the cluster, unless they are the same. Gateways and consoles
+     * read them when they start.
+     *
+     * @throws OperatorException if too few machines respond
+     */
+    public void setRootCredentials(RootCredentials root) throws IOException {
+        Map<String, String> wanted = Map.of(SharedState.CREDENTIALS, root.text());
+        if (local.ledger().committed().state().files().entrySet().containsAll(wanted.entrySet())) {
+            return;
+        }
+        try {
+            var _ = agreement.change(state -> state.edit(state.files(), wanted), false);
+        } catch (IOException e) {
+            throw new OperatorException("cannot change the root credentials: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            throw interrupted();
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        local.close();
+        links.close();
+        server.close();
+        wakeups.release();
+    }
+
+    private void onChange() {
+        if (!closed) {
+            links.wake();
+            wakeups.release();
+        }
+    }
+
+    private void maintain(Consumer<String> fatal) {
+        long renewalNs = System.nanoTime() + RENEWAL_PERIOD.toNanos();
+        while (!closed) {
+            if (isRemoved(roster.current(), local.number())) {
+                fatal.accept(removalMessage());
+                return;
+            }
+            boolean isWatching =
+                    config.address().isEmpty()
+                            && (roster.current().members().size() > 1
+                                    || !local.ledger().committed().state().invitations().isEmpty());
+            Duration pause =
+                    isWatching || local.ledger().hasPending() ? CHECK_PERIOD : RENEWAL_PERIOD;
+            try {
+                boolean isQuiet = !wakeups.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
+                var _ = wakeups.drainPermits();
+                if (closed) {
+                    return;
+                }
+                announceAddress();
+                if (isQuiet) {
+                    completePendingVote();
+                }
+                if (System.nanoTime() - renewalNs >= 0) {
+                    renewalNs = System.nanoTime() + RENEWAL_PERIOD.toNanos();
+                    files.restoreRunDirectory();
+                }
+            } catch (InterruptedException e) {
+                return;
+            } catch (IOException | RuntimeException e) {
+                LOG.warn("failed to update the address or the certificates: {}", e.toString());
+            }
+        }
+    }
+
+    /** Its proposer may have committed it, and used a key in it, just before it stopped. */
+    private void completePendingVote() throws InterruptedException {
+        if (local.ledger().hasPending()) {
+            try {
+                var _ = agreement.change(state -> state, false);
+            } catch (IOException e) {
+                LOG.debug("cannot complete an interrupted change yet", e);
+            }
+        }
+    }
+
+    private synchronized void announceAddress() throws IOException {
+        MachineEntry self = roster.self();
+        List<String> peers =
+                roster.current().members().stream()
+                        .filter(machine -> machine.number() != self.number())
+                        .map(MachineEntry::address)
+                        .toList();
+        String address =
+                config.address().isEmpty()
+                        ? OwnAddress.follow(self.address(), peers)
+                        : OwnAddress.detect(config.address());
+        files.certificates().setAddress(address);
+        if (!address.equals(self.address())) {
+            LOG.info("this machine's address has changed from {} to {}", self.address(), address);
+            roster.updateSelf(entry -> entry.withAddress(address));
+        }
+    }
+
+    private void requireMember() {
+        if (isRemoved(roster.current(), roster.identity().number())) {
+            throw new OperatorException(removalMessage());
+        }
+    }
+
+    private String removalMessage() {
+        return "this machine, %s, has been removed from the cluster. To use it again, empty its directories and join with a new token"
+                .formatted(roster.identity().name());
+    }
+
+    private static boolean isRemoved(Roster roster, int number) {
+        return roster.machine(number)
+                .filter(one -> one.state() == MachineState.REMOVED)
+                .isPresent();
+    }
+
+    private static InterruptedIOException interrupted() {
+        Thread.currentThread().interrupt();
+        return new InterruptedIOException("interrupted while waiting for other machines");
+    }
+}
