@@ -188,7 +188,7 @@ class ArchitectureTest {
         String endOffsets = "io.cyxcloud.placement.endoffsets";
         noClasses()
                 .that()
-                .resideOutsideOfPackage(endOffsets)
+                .resideOutsideOfPackages(endOffsets, "io.cyxcloud.server.broker")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching(

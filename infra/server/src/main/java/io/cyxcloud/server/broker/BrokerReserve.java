@@ -52,11 +52,23 @@ final class BrokerReserve implements AutoCloseable {
         this.freeBytesMin = BrokerDisk.freeBytesMin(disk.getTotalSpace(), 0);
     }
 
-    /** Releases the reserve if the disk is full, and blocks until the broker can start. */
-    void awaitSpace() throws IOException {
+    /** Releases the reserve if the disk is full, and throws if the broker still cannot start. */
+    void requireSpace() throws IOException {
+        releaseIfFull();
+        if (disk.getUsableSpace() < START_FREE_BYTES_MIN) {
+            throw new IOException("the file system of " + directory + " is full");
+        }
+    }
+
+    private void releaseIfFull() throws IOException {
         if (disk.getUsableSpace() < Math.max(freeBytesMin / 4, START_FREE_BYTES_MIN)) {
             reserve.release();
         }
+    }
+
+    /** Releases the reserve if the disk is full, and blocks until the broker can start. */
+    void awaitSpace() throws IOException {
+        releaseIfFull();
         for (int polls = 0; disk.getUsableSpace() < START_FREE_BYTES_MIN; polls++) {
             if (polls % START_POLLS_PER_MESSAGE == 0) {
                 LOG.error(

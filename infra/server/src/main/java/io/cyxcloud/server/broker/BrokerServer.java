@@ -4,32 +4,28 @@ import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.server.access.ClusterTls;
+import io.cyxcloud.server.config.ByteSize;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.format.DataFormat;
-import io.cyxcloud.server.process.DirectoryTree;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
-import java.util.stream.Stream;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.metadata.storage.Formatter;
-import org.apache.kafka.server.common.MetadataVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A Kafka broker and its KRaft controller, embedded in this process. A new data directory is
  * formatted on first start, which also fixes the cluster id. One instance per process.
+ *
+ * <p>This class also has the settings of every other broker of ours; see {@link ReplicaServer}.
  */
 public final class BrokerServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerServer.class);
@@ -46,10 +42,47 @@ public final class BrokerServer implements AutoCloseable {
     /** The smallest segment that holds any record. */
     private static final String SMALL_SEGMENT_BYTES = String.valueOf(Topics.RECORD_BYTES_MAX);
 
-    private static final String CONTROLLER_LISTENER = "CONTROLLER";
-    private static final String FORMATTED = "meta.properties";
-    private static final String FORMAT_STAGING = "format.part";
-    private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
+    /** The name of the listener on which controllers and brokers reach a controller. */
+    public static final String CONTROLLER_LISTENER = "CONTROLLER";
+
+    /**
+     * If the active controller's machine is lost, its partitions get new leaders after the fetch
+     * timeout, an election and a session timeout: about 6 s.
+     */
+    private static final Map<String, String> REPLICA_FAILOVER =
+            Map.ofEntries(
+                    Map.entry("controller.quorum.fetch.timeout.ms", "2000"),
+                    Map.entry("controller.quorum.request.timeout.ms", "1500"),
+                    Map.entry("controller.quorum.election.timeout.ms", "500"),
+                    Map.entry("controller.quorum.append.linger.ms", "5"),
+                    Map.entry("broker.session.timeout.ms", "3500"),
+                    Map.entry("broker.heartbeat.interval.ms", "500"),
+                    // a broker must find the new controller before its own session expires
+                    Map.entry("socket.connection.setup.timeout.ms", "1000"),
+                    Map.entry("socket.connection.setup.timeout.max.ms", "1000"),
+                    Map.entry("request.timeout.ms", "3000"),
+                    Map.entry("controller.socket.timeout.ms", "3000"),
+                    // a follower whose disk hangs still sends heartbeats
+                    Map.entry("replica.lag.time.max.ms", "5000"),
+                    Map.entry("replica.socket.timeout.ms", "5000"),
+                    // a partition with a new leader waits this long for a fetch that is in flight
+                    Map.entry("replica.fetch.wait.max.ms", "1000"),
+                    Map.entry("replica.fetch.backoff.ms", "100"));
+
+    /** Three replicas share a small heap, and every idle thread wakes three times a second. */
+    private static final Map<String, String> REPLICA_FOOTPRINT =
+            Map.ofEntries(
+                    Map.entry("num.network.threads", "1"),
+                    Map.entry("num.io.threads", "3"),
+                    Map.entry("group.coordinator.threads", "1"),
+                    Map.entry("log.cleaner.dedupe.buffer.size", "4194304"),
+                    Map.entry("offsets.load.buffer.size", "1048576"),
+                    Map.entry("transaction.state.log.load.buffer.size", "1048576"),
+                    Map.entry("log.retention.check.interval.ms", "5000"),
+                    // each checkpoint syncs a file, and replication restores the value at startup
+                    Map.entry("replica.high.watermark.checkpoint.interval.ms", "60000"),
+                    // the replicas of one process would overwrite each other's JMX names
+                    Map.entry("metrics.jmx.exclude", ".*"));
 
     private final KafkaRaftServer server;
     private final BrokerReserve reserve;
@@ -71,14 +104,8 @@ public final class BrokerServer implements AutoCloseable {
             DurableFiles.createDirectories(directory);
             reserve = new BrokerReserve(directory);
             reserve.awaitSpace();
-            DataFormat.BROKER.require(directory);
-            DirectoryTree.delete(directory.resolve(FORMAT_STAGING));
-            if (!Files.exists(directory.resolve(FORMATTED))) {
+            if (!new BrokerDirectory(directory).recover()) {
                 format(config, directory);
-            } else if (!Files.exists(directory.resolve(CLEAN_SHUTDOWN))) {
-                // A broker that was killed between a write and its sync left that batch in the page
-                // cache. Recovery would serve it, and acknowledge its retry, without a sync.
-                DurableFiles.syncTree(directory);
             }
         } catch (IOException e) {
             throw new OperatorException(
@@ -108,42 +135,16 @@ public final class BrokerServer implements AutoCloseable {
         server.awaitShutdown();
     }
 
-    /**
-     * Formats the directory atomically. Kafka's formatter syncs {@code meta.properties} but not the
-     * bootstrap metadata, so it writes to a staging directory, and that file is moved last.
-     */
+    /** Formats the directory atomically. */
     public static void format(CyxConfig.Broker config, Path directory) throws IOException {
         if (config.voters().size() > 1 && config.clusterId().isEmpty()) {
             throw new OperatorException(
                     "broker.clusterId must be set to the same value on all brokers");
         }
-        Path staging = directory.resolve(FORMAT_STAGING);
-        Formatter formatter =
-                new Formatter()
-                        .setClusterId(
-                                config.clusterId().isEmpty() ? newClusterId() : config.clusterId())
-                        .setNodeId(config.id())
-                        .addDirectory(staging.toString())
-                        .setMetadataLogDirectory(staging.toString())
-                        .setControllerListenerName(CONTROLLER_LISTENER)
-                        .setReleaseVersion(MetadataVersion.LATEST_PRODUCTION)
-                        .setIgnoreFormatted(true)
-                        .setPrintStream(new PrintStream(PrintStream.nullOutputStream()));
-        try {
-            formatter.run();
-        } catch (IOException | RuntimeException e) {
-            throw e;
-        } catch (Exception e) {
-            throw new IOException(e);
-        }
-        try (Stream<Path> files = Files.list(staging)) {
-            for (Path file : files.filter(one -> !one.endsWith(FORMATTED)).toList()) {
-                DurableFiles.move(file, directory.resolve(file.getFileName()));
-            }
-        }
-        DurableFiles.move(staging.resolve(FORMATTED), directory.resolve(FORMATTED));
-        Files.delete(staging);
-        LOG.info("formatted {} as cluster {}", directory, formatter.clusterId());
+        new BrokerDirectory(directory)
+                .formatStatic(
+                        config.clusterId().isEmpty() ? newClusterId() : config.clusterId(),
+                        config.id());
     }
 
     private static Map<String, String> security(TlsFiles tls) {
@@ -166,34 +167,88 @@ public final class BrokerServer implements AutoCloseable {
     private static Properties properties(CyxConfig.Broker config, Path directory) {
         String controller = config.host() + ":" + config.controllerPort();
         int brokers = Math.max(1, config.voters().size());
-        String replicas = String.valueOf(Math.min(brokers, REPLICAS_MAX));
-        String replicasInSyncMin = String.valueOf(Math.min(brokers, REPLICAS_MAX) / 2 + 1);
+        Properties properties =
+                common(
+                        config.id(),
+                        directory,
+                        config.segmentSize(),
+                        Math.min(brokers, REPLICAS_MAX));
+        properties.putAll(
+                Map.of(
+                        "controller.quorum.voters",
+                        brokers > 1
+                                ? String.join(",", config.voters())
+                                : config.id() + "@" + controller,
+                        "listeners",
+                        "CLIENT://%s:%d,%s://%s"
+                                .formatted(
+                                        config.host(),
+                                        config.port(),
+                                        CONTROLLER_LISTENER,
+                                        controller),
+                        // an unresponsive broker loses leadership after this time, and a restarted
+                        // broker waits this long for its old session to expire
+                        "broker.session.timeout.ms",
+                        brokers > 1 ? "6000" : "3000",
+                        "broker.heartbeat.interval.ms",
+                        brokers > 1 ? "1000" : "500",
+                        // a single broker has no peer to hand leadership to
+                        "controlled.shutdown.enable",
+                        String.valueOf(brokers > 1)));
+        if (brokers > 1) {
+            properties.setProperty("request.timeout.ms", PEER_TIMEOUT_MS);
+            properties.setProperty("controller.socket.timeout.ms", PEER_TIMEOUT_MS);
+        }
+        if (!config.rack().isEmpty()) {
+            properties.setProperty("broker.rack", config.rack());
+        }
+        return properties;
+    }
+
+    /**
+     * Returns the settings of a {@link ReplicaServer}. Its {@link ControllerPolicy} overrides the
+     * replication of every new topic.
+     */
+    static Properties replicaProperties(ReplicaSetting replica, int id) {
+        Properties properties = common(id, replica.directory(), replica.segmentSize(), 1);
+        properties.putAll(security(replica.tls()));
+        String listeners = "CLIENT://%s," + CONTROLLER_LISTENER + "://%s,EXTERNAL://%s";
+        String bind = replica.bindAddress();
+        properties.putAll(
+                Map.of(
+                        "listeners",
+                        listeners.formatted(
+                                new ReplicaSetting.Address(bind, replica.internal().port()),
+                                new ReplicaSetting.Address(bind, replica.controller().port()),
+                                new ReplicaSetting.Address(bind, replica.external().port())),
+                        "advertised.listeners",
+                        listeners.formatted(
+                                replica.internal(), replica.controller(), replica.external()),
+                        "controller.quorum.bootstrap.servers",
+                        String.join(",", replica.controllers()),
+                        "broker.rack",
+                        replica.name()));
+        properties.putAll(REPLICA_FAILOVER);
+        properties.putAll(REPLICA_FOOTPRINT);
+        return properties;
+    }
+
+    private static Properties common(
+            int id, Path directory, ByteSize segmentSize, int replicaCount) {
+        String replicas = String.valueOf(replicaCount);
+        String replicasInSyncMin = String.valueOf(replicaCount / 2 + 1);
         Properties properties = new Properties();
         properties.putAll(
                 Map.ofEntries(
                         Map.entry("process.roles", "broker,controller"),
-                        Map.entry("node.id", String.valueOf(config.id())),
-                        Map.entry(
-                                "controller.quorum.voters",
-                                brokers > 1
-                                        ? String.join(",", config.voters())
-                                        : config.id() + "@" + controller),
+                        Map.entry("node.id", String.valueOf(id)),
                         Map.entry("controller.listener.names", CONTROLLER_LISTENER),
                         Map.entry(
-                                "listeners",
-                                "CLIENT://%s:%d,%s://%s"
-                                        .formatted(
-                                                config.host(),
-                                                config.port(),
-                                                CONTROLLER_LISTENER,
-                                                controller)),
-                        Map.entry(
                                 "listener.security.protocol.map",
-                                "CLIENT:SSL," + CONTROLLER_LISTENER + ":SSL"),
+                                "CLIENT:SSL,EXTERNAL:SSL," + CONTROLLER_LISTENER + ":SSL"),
                         Map.entry("inter.broker.listener.name", "CLIENT"),
                         Map.entry("log.dirs", directory.toString()),
-                        Map.entry(
-                                "log.segment.bytes", String.valueOf(config.segmentSize().bytes())),
+                        Map.entry("log.segment.bytes", String.valueOf(segmentSize.bytes())),
                         // truncated segments stay on disk until the next check, which is cheap
                         Map.entry("log.retention.check.interval.ms", "2000"),
                         Map.entry("log.initial.task.delay.ms", "2000"),
@@ -226,10 +281,6 @@ public final class BrokerServer implements AutoCloseable {
                                 "1000"),
                         Map.entry("share.coordinator.state.topic.replication.factor", replicas),
                         Map.entry("share.coordinator.state.topic.min.isr", replicasInSyncMin),
-                        // an unresponsive broker loses leadership after this time, and a restarted
-                        // broker waits this long for its old session to expire
-                        Map.entry("broker.session.timeout.ms", brokers > 1 ? "6000" : "3000"),
-                        Map.entry("broker.heartbeat.interval.ms", brokers > 1 ? "1000" : "500"),
                         // the partitions of a killed process wait this long for a new owner
                         Map.entry("group.min.session.timeout.ms", "3000"),
                         Map.entry("group.streams.min.session.timeout.ms", "5000"),
@@ -254,16 +305,7 @@ public final class BrokerServer implements AutoCloseable {
                         Map.entry("background.threads", "2"),
                         // the default cleaner buffer takes 128 MiB of the heap
                         Map.entry("log.cleaner.dedupe.buffer.size", "16777216"),
-                        Map.entry("message.max.bytes", String.valueOf(Topics.RECORD_BYTES_MAX)),
-                        // a single broker has no peer to hand leadership to
-                        Map.entry("controlled.shutdown.enable", String.valueOf(brokers > 1))));
-        if (brokers > 1) {
-            properties.setProperty("request.timeout.ms", PEER_TIMEOUT_MS);
-            properties.setProperty("controller.socket.timeout.ms", PEER_TIMEOUT_MS);
-        }
-        if (!config.rack().isEmpty()) {
-            properties.setProperty("broker.rack", config.rack());
-        }
+                        Map.entry("message.max.bytes", String.valueOf(Topics.RECORD_BYTES_MAX))));
         return properties;
     }
 }

@@ -1,0 +1,135 @@
+package io.cyxcloud.server.broker;
+
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.server.format.DataFormat;
+import io.cyxcloud.server.process.DirectoryTree;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.metadata.storage.Formatter;
+import org.apache.kafka.raft.DynamicVoter;
+import org.apache.kafka.raft.DynamicVoters;
+import org.apache.kafka.server.common.MetadataVersion;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A broker's data directory. It is formatted if it has {@code meta.properties}, which is written
+ * last and deleted first. All methods block, and need a broker that is not running.
+ */
+public record BrokerDirectory(Path path) {
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerDirectory.class);
+    private static final String FORMATTED = "meta.properties";
+    private static final String FORMAT_STAGING = "format.part";
+    private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
+
+    /** Returns the broker's id, or empty if the directory is missing or not formatted. */
+    public OptionalInt nodeId() throws IOException {
+        Properties properties = new Properties();
+        try (InputStream in = Files.newInputStream(path.resolve(FORMATTED))) {
+            properties.load(in);
+            return OptionalInt.of(Integer.parseInt(properties.getProperty("node.id", "")));
+        } catch (NoSuchFileException e) {
+            return OptionalInt.empty();
+        } catch (IllegalArgumentException e) {
+            throw new IOException(path.resolve(FORMATTED) + " is damaged", e);
+        }
+    }
+
+    /** Formats the only voter of a new log with a dynamic quorum. */
+    public void formatFirstVoter(int id, ReplicaSetting.Address controller) throws IOException {
+        var voter = new DynamicVoter(Uuid.randomUuid(), id, controller.host(), controller.port());
+        clear();
+        format(
+                formatter(BrokerServer.newClusterId(), id)
+                        .setHasDynamicQuorum(true)
+                        .setInitialControllers(new DynamicVoters(List.of(voter))));
+    }
+
+    /** Formats a replica that joins a dynamic quorum as an observer. */
+    public void formatObserver(String clusterId, int id) throws IOException {
+        clear();
+        format(formatter(clusterId, id).setHasDynamicQuorum(true));
+    }
+
+    /** Formats a broker whose voters are in its configuration. */
+    void formatStatic(String clusterId, int id) throws IOException {
+        format(formatter(clusterId, id));
+    }
+
+    /** Deletes the directory, if it exists. */
+    public void delete() throws IOException {
+        if (Files.deleteIfExists(path.resolve(FORMATTED))) {
+            DurableFiles.sync(path);
+        }
+        DirectoryTree.delete(path);
+    }
+
+    /**
+     * Checks the data format and undoes the effects of a crash. Returns whether it is formatted.
+     */
+    boolean recover() throws IOException {
+        DataFormat.BROKER.require(path);
+        DirectoryTree.delete(path.resolve(FORMAT_STAGING));
+        boolean formatted = Files.exists(path.resolve(FORMATTED));
+        if (formatted && !Files.exists(path.resolve(CLEAN_SHUTDOWN))) {
+            // A broker that was killed between a write and its sync left that batch in the page
+            // cache. Recovery would serve it, and acknowledge its retry, without a sync.
+            DurableFiles.syncTree(path);
+        }
+        return formatted;
+    }
+
+    /** Removes what an interrupted formatting or deletion has left. */
+    private void clear() throws IOException {
+        if (Files.exists(path.resolve(FORMATTED))) {
+            throw new IllegalStateException(path + " is already formatted");
+        }
+        DirectoryTree.delete(path);
+        DataFormat.BROKER.require(path);
+    }
+
+    private Formatter formatter(String clusterId, int id) {
+        String staging = path.resolve(FORMAT_STAGING).toString();
+        return new Formatter()
+                .setClusterId(clusterId)
+                .setNodeId(id)
+                .addDirectory(staging)
+                .setMetadataLogDirectory(staging)
+                .setControllerListenerName(BrokerServer.CONTROLLER_LISTENER)
+                .setReleaseVersion(MetadataVersion.LATEST_PRODUCTION)
+                .setIgnoreFormatted(true)
+                .setPrintStream(new PrintStream(PrintStream.nullOutputStream()));
+    }
+
+    /** Kafka's formatter does not sync all that it writes, so it writes to a staging directory. */
+    private void format(Formatter formatter) throws IOException {
+        try {
+            formatter.run();
+        } catch (IOException | RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IOException(e);
+        }
+        Path staging = path.resolve(FORMAT_STAGING);
+        try (Stream<Path> files = Files.list(staging)) {
+            for (Path file : files.filter(one -> !one.endsWith(FORMATTED)).toList()) {
+                if (Files.isDirectory(file)) {
+                    DurableFiles.syncTree(file);
+                }
+                DurableFiles.move(file, path.resolve(file.getFileName()));
+            }
+        }
+        DurableFiles.move(staging.resolve(FORMATTED), path.resolve(FORMATTED));
+        Files.delete(staging);
+        LOG.info("formatted {} as cluster {}", path, formatter.clusterId());
+    }
+}

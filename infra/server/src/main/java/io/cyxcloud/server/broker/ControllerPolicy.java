@@ -1,0 +1,113 @@
+package io.cyxcloud.server.broker;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.message.BrokerRegistrationRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.controller.Controller;
+import org.apache.kafka.controller.ControllerRequestContext;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Amends two kinds of request before a replica's controller decides them (D239). Thread-safe.
+ *
+ * <ul>
+ *   <li>A new topic is placed on the voters. The replication factors of Kafka's own topics and of
+ *       Kafka Streams are fixed at startup, and cannot follow a cluster that grows or shrinks.
+ *   <li>A broker that returns with its directory has shut down cleanly. Kafka assumes otherwise
+ *       that it has lost records and may not lead, but ours sync every batch. After a power cut
+ *       that also destroys one disk, some partitions would wait for that disk for ever.
+ * </ul>
+ */
+final class ControllerPolicy implements InvocationHandler {
+    /** More than any topic of ours. Kafka handles larger requests, and rejects absurd ones. */
+    private static final int PARTITIONS_MAX = 10_000;
+
+    private final Controller controller;
+    private final ReplicaServer server;
+    private final ReplicaServer.Owner owner;
+
+    private ControllerPolicy(
+            Controller controller, ReplicaServer server, ReplicaServer.Owner owner) {
+        this.controller = controller;
+        this.server = server;
+        this.owner = owner;
+    }
+
+    static Controller wrap(Controller controller, ReplicaServer server, ReplicaServer.Owner owner) {
+        return (Controller)
+                Proxy.newProxyInstance(
+                        Controller.class.getClassLoader(),
+                        new Class<?>[] {Controller.class},
+                        new ControllerPolicy(controller, server, owner));
+    }
+
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
+            throws Throwable {
+        if (arguments != null && arguments.length > 1) {
+            if (arguments[1] instanceof BrokerRegistrationRequestData request) {
+                return register((ControllerRequestContext) arguments[0], request);
+            }
+            if (arguments[1] instanceof CreateTopicsRequestData request) {
+                request.topics().forEach(this::place);
+            }
+        }
+        try {
+            return method.invoke(controller, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause() == null ? e : e.getCause();
+        }
+    }
+
+    private CompletableFuture<?> register(
+            ControllerRequestContext context, BrokerRegistrationRequestData request) {
+        return server.metadataLoaded()
+                .thenCompose(_ -> {
+                    BrokerRegistration previous =
+                            server.metadata().cluster().broker(request.brokerId());
+                    if (previous != null && previous.directories().equals(request.logDirs())) {
+                        request.setPreviousBrokerEpoch(previous.epoch());
+                    }
+                    return controller.registerBroker(context, request);
+                });
+    }
+
+    private void place(CreatableTopic topic) {
+        List<Integer> voters =
+                server.metadata().cluster().brokers().keySet().stream()
+                        .filter(server::isVoter)
+                        .toList();
+        int partitionCount = topic.numPartitions() == -1 ? 1 : topic.numPartitions();
+        if (voters.isEmpty()
+                || !topic.assignments().isEmpty()
+                || partitionCount < 1
+                || partitionCount > PARTITIONS_MAX) {
+            return;
+        }
+        for (int index = 0; index < partitionCount; index++) {
+            topic.assignments()
+                    .add(
+                            new CreatableReplicaAssignment()
+                                    .setPartitionIndex(index)
+                                    .setBrokerIds(owner.assignment(voters, index)));
+        }
+        topic.setNumPartitions(-1).setReplicationFactor((short) -1);
+        topic.configs()
+                .removeIf(config -> config.name().equals(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG));
+        topic.configs()
+                .add(
+                        new CreatableTopicConfig()
+                                .setName(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)
+                                .setValue(String.valueOf(owner.minInSync(voters))));
+    }
+}

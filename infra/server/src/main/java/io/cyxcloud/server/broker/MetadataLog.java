@@ -1,0 +1,133 @@
+package io.cyxcloud.server.broker;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import kafka.raft.KafkaMetadataLog;
+import kafka.server.KafkaRaftServer;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.record.ControlRecordUtils;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.utils.LogContext;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.metadata.MetadataRecordSerde;
+import org.apache.kafka.raft.ElectionState;
+import org.apache.kafka.raft.FileQuorumStateStore;
+import org.apache.kafka.raft.KafkaRaftClient;
+import org.apache.kafka.raft.MetadataLogConfig;
+import org.apache.kafka.raft.VoterSet;
+import org.apache.kafka.raft.internals.KRaftControlRecordStateMachine;
+import org.apache.kafka.raft.internals.KafkaRaftMetrics;
+import org.apache.kafka.server.util.KafkaScheduler;
+
+/**
+ * The controller's log of a replica that is not running. Kafka has no tool for a quorum that has
+ * lost its majority, so this uses its internal classes (D240). Blocking; not thread-safe.
+ */
+public final class MetadataLog implements AutoCloseable {
+    private static final int VOTERS_RECORD_BYTES_MAX = 4_096;
+
+    private final int id;
+    private final File directory;
+    private final KafkaScheduler scheduler = new KafkaScheduler(1);
+    private final KafkaMetadataLog log;
+
+    /** Opens the log of a formatted directory, and cuts off a torn tail as a start would. */
+    public MetadataLog(BrokerDirectory broker) throws IOException {
+        this.id = broker.nodeId().orElseThrow();
+        var _ = broker.recover();
+        this.directory =
+                broker.path().resolve(KafkaRaftServer.MetadataPartition().toString()).toFile();
+        scheduler.startup();
+        this.log =
+                KafkaMetadataLog.apply(
+                        KafkaRaftServer.MetadataPartition(),
+                        KafkaRaftServer.MetadataTopicId(),
+                        directory,
+                        Time.SYSTEM,
+                        scheduler,
+                        new MetadataLogConfig(
+                                new AbstractConfig(MetadataLogConfig.CONFIG_DEF, Map.of(), false)),
+                        id);
+    }
+
+    /** Returns the leader epoch of the last record. */
+    public int lastEpoch() {
+        return log.lastFetchedEpoch();
+    }
+
+    public long endOffset() {
+        return log.endOffset().offset();
+    }
+
+    /** Returns the highest epoch that this replica has seen, including failed elections. */
+    public int highestEpoch() {
+        var store =
+                new FileQuorumStateStore(
+                        new File(directory, FileQuorumStateStore.DEFAULT_FILE_NAME));
+        return Math.max(lastEpoch(), store.readElectionState().map(ElectionState::epoch).orElse(0));
+    }
+
+    /** Returns the ids in the latest voter set, committed or not; none for a new observer. */
+    public Set<Integer> voters() {
+        return voterSet().voterIds();
+    }
+
+    /**
+     * Durably makes this replica the only voter.
+     *
+     * @param epoch above the {@link #highestEpoch} of every surviving replica
+     */
+    public void becomeOnlyVoter(int epoch) {
+        VoterSet alone =
+                VoterSet.fromMap(
+                        voterSet().voterNodes().stream()
+                                .filter(voter -> voter.voterKey().id() == id)
+                                .collect(Collectors.toMap(_ -> id, voter -> voter)));
+        if (alone.isEmpty() || epoch <= highestEpoch()) {
+            throw new IllegalStateException(id + " is not a voter, or has seen epoch " + epoch);
+        }
+        var _ =
+                log.appendAsLeader(
+                        MemoryRecords.withVotersRecord(
+                                endOffset(),
+                                System.currentTimeMillis(),
+                                epoch,
+                                ByteBuffer.allocate(VOTERS_RECORD_BYTES_MAX),
+                                alone.toVotersRecord(
+                                        ControlRecordUtils.KRAFT_VOTERS_CURRENT_VERSION)),
+                        epoch);
+        log.flush(true);
+    }
+
+    private VoterSet voterSet() {
+        try (Metrics metrics = new Metrics();
+                KafkaRaftMetrics raftMetrics = new KafkaRaftMetrics(metrics, "raft")) {
+            var records =
+                    new KRaftControlRecordStateMachine(
+                            VoterSet.empty(),
+                            log,
+                            MetadataRecordSerde.INSTANCE,
+                            KafkaRaftClient.MAX_BATCH_SIZE_BYTES,
+                            new LogContext(),
+                            raftMetrics,
+                            _ -> {});
+            records.updateState();
+            return records.lastVoterSet();
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            scheduler.shutdown();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        log.close();
+    }
+}

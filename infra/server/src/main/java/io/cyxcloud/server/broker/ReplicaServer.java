@@ -1,0 +1,287 @@
+package io.cyxcloud.server.broker;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import kafka.server.BrokerLifecycleManager;
+import kafka.server.ControllerServer;
+import kafka.server.KafkaConfig;
+import kafka.server.KafkaRaftServer;
+import kafka.server.SharedServer;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.controller.Controller;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.loader.LoaderManifest;
+import org.apache.kafka.image.publisher.MetadataPublisher;
+import org.apache.kafka.raft.KafkaRaftClient;
+import org.apache.kafka.raft.LeaderAndEpoch;
+import org.apache.kafka.raft.QuorumConfig;
+import org.apache.kafka.server.ServerSocketFactory;
+import org.apache.kafka.server.fault.FaultHandler;
+import org.apache.kafka.server.fault.LoggingFaultHandler;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A broker and its controller in a dynamic quorum, as one of several in this process. Unlike {@code
+ * KafkaRaftServer}, it reports a fatal error instead of halting the process, and its two parts stop
+ * separately (D238). It starts once.
+ *
+ * <p>Thread-safe. {@link #open}, {@link #start} and the {@code stop} methods block for as long as
+ * the disk does, and need threads that are used for nothing else.
+ */
+public final class ReplicaServer {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaServer.class);
+    private static final ListenerName CONTROLLER =
+            new ListenerName(BrokerServer.CONTROLLER_LISTENER);
+
+    /** How long the broker waits for the controller to move its partitions' leadership. */
+    private static final Duration HANDOVER_MAX = Duration.ofSeconds(3);
+
+    /** The user of a replica. It is called on Kafka's threads and must not block. */
+    public interface Owner {
+        /** Reports new metadata or a new active controller. */
+        void changed();
+
+        /** Reports that the replica must be stopped. It may be called more than once. */
+        void failed(String reason);
+
+        /** Returns the replicas of a new partition, in order of preference. */
+        List<Integer> assignment(List<Integer> voters, int partition);
+
+        /** Returns a new topic's {@code min.insync.replicas}. */
+        int minInSync(List<Integer> voters);
+    }
+
+    private final int id;
+    private final Owner owner;
+    private final BrokerReserve reserve;
+    private final SharedServer shared;
+    private final ControllerServer controller;
+    private final kafka.server.BrokerServer broker;
+    private final Sockets sockets = new Sockets();
+    private final CompletableFuture<Boolean> metadataLoaded = new CompletableFuture<>();
+    private volatile MetadataImage metadata = MetadataImage.EMPTY;
+    private volatile @Nullable KafkaRaftClient<?> raft;
+
+    private ReplicaServer(KafkaConfig config, BrokerReserve reserve, Owner owner) {
+        this.id = config.nodeId();
+        this.owner = owner;
+        this.reserve = reserve;
+        var directories = KafkaRaftServer.initializeLogDirs(config, LOG, "");
+        this.shared =
+                new SharedServer(
+                        config,
+                        directories._1(),
+                        Time.SYSTEM,
+                        new Metrics(),
+                        CompletableFuture.completedFuture(Map.of()),
+                        QuorumConfig.parseBootstrapServers(
+                                config.quorumConfig().bootstrapServers()),
+                        this::faultHandler,
+                        sockets);
+        this.broker = new kafka.server.BrokerServer(shared);
+        this.controller =
+                new ControllerServer(shared, KafkaRaftServer.configSchema(), directories._2()) {
+                    @Override
+                    public @Nullable Controller controller() {
+                        Controller created = super.controller();
+                        return created == null
+                                ? null
+                                : ControllerPolicy.wrap(created, ReplicaServer.this, owner);
+                    }
+                };
+    }
+
+    /**
+     * Prepares a replica on a formatted directory, without opening files or ports.
+     *
+     * @throws IOException if the directory is unusable or its disk is full
+     */
+    public static ReplicaServer open(ReplicaSetting setting, Owner owner) throws IOException {
+        ExitContainment.enter(owner::failed);
+        BrokerDirectory directory = new BrokerDirectory(setting.directory());
+        int id =
+                directory
+                        .nodeId()
+                        .orElseThrow(() -> new IOException(directory.path() + " is not formatted"));
+        BrokerReserve reserve = new BrokerReserve(directory.path());
+        reserve.requireSpace();
+        var _ = directory.recover();
+        return new ReplicaServer(configure(setting, id), reserve, owner);
+    }
+
+    /** The lock keeps Kafka's static initializers, which depend on each other, on one thread. */
+    private static synchronized KafkaConfig configure(ReplicaSetting setting, int id) {
+        KafkaConfig config =
+                KafkaConfig.fromProps(BrokerServer.replicaProperties(setting, id), false);
+        KafkaYammerMetrics.INSTANCE.configure(config.originals());
+        RequestHistograms.register();
+        var _ = KafkaRaftServer.configSchema();
+        return config;
+    }
+
+    /**
+     * Returns once the broker accepts clients, which needs a quorum.
+     *
+     * @throws RuntimeException if that fails or is {@linkplain #abortStart aborted}
+     */
+    public void start() {
+        ExitContainment.enter(owner::failed);
+        controller.startup();
+        raft = shared.raftManager().client();
+        var _ = shared.loader().installPublishers(List.of(new Publisher()));
+        broker.startup();
+        reserve.start();
+    }
+
+    /** Ends the wait of {@link #start} for a quorum. Repeat it until that call has returned. */
+    public void abortStart() {
+        BrokerLifecycleManager lifecycle = broker.lifecycleManager();
+        if (lifecycle != null) {
+            lifecycle.beginShutdown();
+        }
+    }
+
+    /**
+     * Hands over the broker's partitions and closes its logs. If that succeeds, a restart does not
+     * wait for the old session to expire.
+     */
+    public void stopBroker() {
+        ExitContainment.enter(owner::failed);
+        reserve.close();
+        KafkaRaftClient<?> client = raft;
+        boolean hasQuorum =
+                client != null
+                        && client.isRunning()
+                        && client.leaderAndEpoch().leaderId().isPresent();
+        broker.shutdown(hasQuorum ? HANDOVER_MAX : Duration.ZERO);
+    }
+
+    /** Stops the controller, after the broker. A leader waits up to 5 s for a successor. */
+    public void stopController() {
+        ExitContainment.enter(owner::failed);
+        controller.shutdown();
+    }
+
+    /** Stops voting and leading at once, also while {@link #stopController} waits. */
+    public void leaveQuorum() {
+        KafkaRaftClient<?> client = raft;
+        if (client != null) {
+            var _ = client.shutdown(0);
+        }
+    }
+
+    /** Frees the ports for good, even if the shutdown hangs. */
+    public void closePorts() {
+        sockets.close();
+    }
+
+    public int id() {
+        return id;
+    }
+
+    /** Returns the latest committed metadata; empty until this replica has caught up once. */
+    public MetadataImage metadata() {
+        return metadata;
+    }
+
+    /** Returns whether a controller votes, as far as this replica knows. */
+    public boolean isVoter(int nodeId) {
+        KafkaRaftClient<?> client = raft;
+        return client != null && client.voterNode(nodeId, CONTROLLER).isPresent();
+    }
+
+    public boolean isActiveController() {
+        KafkaRaftClient<?> client = raft;
+        return client != null && client.leaderAndEpoch().isLeader(id);
+    }
+
+    /** Returns whether the broker has lost its registration. It registers only when it starts. */
+    public boolean isUnregistered() {
+        BrokerLifecycleManager lifecycle = broker.lifecycleManager();
+        // A broker's epoch is the offset of its registration.
+        long epoch = lifecycle == null ? -1 : lifecycle.brokerEpoch();
+        MetadataImage image = metadata;
+        return epoch >= 0 && image.offset() > epoch && image.cluster().broker(id) == null;
+    }
+
+    CompletableFuture<Boolean> metadataLoaded() {
+        return metadataLoaded;
+    }
+
+    private FaultHandler faultHandler(String name, boolean fatal, Runnable action) {
+        FaultHandler logging = new LoggingFaultHandler(name, action);
+        if (!fatal) {
+            return logging;
+        }
+        return (message, cause) -> {
+            leaveQuorum(); // a controller whose state is in doubt must not decide anything
+            owner.failed(name + ": " + message + (cause == null ? "" : " (" + cause + ")"));
+            return logging.handleFault(message, cause);
+        };
+    }
+
+    private final class Publisher implements MetadataPublisher {
+        @Override
+        public String name() {
+            return "LogReplica";
+        }
+
+        @Override
+        public void onControllerChange(LeaderAndEpoch leader) {
+            owner.changed();
+        }
+
+        @Override
+        public void onMetadataUpdate(
+                MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
+            metadata = image;
+            metadataLoaded.complete(true);
+            owner.changed();
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private static final class Sockets implements ServerSocketFactory {
+        private final List<ServerSocketChannel> opened = new ArrayList<>();
+        private boolean closed;
+
+        @Override
+        public synchronized ServerSocketChannel openServerSocket(
+                String listener, InetSocketAddress address, int backlog, int receiveBufferBytes)
+                throws IOException {
+            if (closed) {
+                throw new IOException("the log replica is stopping");
+            }
+            ServerSocketChannel socket =
+                    ServerSocketFactory.INSTANCE.openServerSocket(
+                            listener, address, backlog, receiveBufferBytes);
+            opened.add(socket);
+            return socket;
+        }
+
+        synchronized void close() {
+            closed = true;
+            for (ServerSocketChannel socket : opened) {
+                try {
+                    socket.close();
+                } catch (IOException e) {
+                    LOG.warn("failed to close a port of a log replica: {}", e.toString());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.cyxcloud.server.machine.log;
+
+import io.cyxcloud.server.broker.BrokerDirectory;
+import io.cyxcloud.server.broker.MetadataLog;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.DiskState;
+import io.cyxcloud.server.machine.core.Roster;
+import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.log.core.BrokerIds;
+import io.cyxcloud.server.machine.log.core.LogLayout;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restores the log's quorum after half of its voters or more are lost for good, by making one
+ * survivor the only voter (D240). The others rejoin as observers. No replica of this machine may be
+ * running. Blocking; not thread-safe.
+ */
+public final class ForcedQuorum {
+    private static final Logger LOG = LoggerFactory.getLogger(ForcedQuorum.class);
+
+    private record Survivor(
+            Disk disk,
+            int id,
+            int lastEpoch,
+            long endOffset,
+            int highestEpoch,
+            Set<Integer> voters) {}
+
+    /** Null if the survivors are a majority. */
+    private final @Nullable Disk chosen;
+
+    private final int epoch;
+
+    private ForcedQuorum(@Nullable Disk chosen, int epoch) {
+        this.chosen = chosen;
+        this.epoch = epoch;
+    }
+
+    /**
+     * Checks that this machine can continue the log, without changing the quorum.
+     *
+     * @param roster with the lost machines removed and the lost disks retired
+     * @throws OperatorException if the survivors may lack an acknowledged record
+     */
+    public static ForcedQuorum plan(Roster roster, int machine, List<Disk> disks)
+            throws IOException {
+        List<Survivor> survivors = read(roster, disks);
+        Survivor best =
+                survivors.stream()
+                        .filter(one -> one.voters().contains(one.id()))
+                        .max(
+                                Comparator.comparingInt(Survivor::lastEpoch)
+                                        .thenComparingLong(Survivor::endOffset))
+                        .orElseThrow(
+                                () -> refuse("no disk here has a complete replica of the log"));
+        Set<Integer> voters = best.voters();
+        List<Integer> present = survivors.stream().map(Survivor::id).toList();
+        List<Integer> elsewhere =
+                voters.stream()
+                        .filter(id -> BrokerIds.machine(id) != machine)
+                        .filter(id -> LogLayout.state(roster, id) != DiskState.RETIRED)
+                        .toList();
+        List<Integer> lost =
+                voters.stream()
+                        .filter(id -> !present.contains(id) && !elsewhere.contains(id))
+                        .toList();
+        if (2 * lost.size() < voters.size()) {
+            return new ForcedQuorum(null, 0);
+        }
+        if (!elsewhere.isEmpty()) {
+            throw refuse("the log also has replicas on " + names(elsewhere));
+        }
+        if (lost.size() >= LogLayout.minInSync(voters)) {
+            throw refuse(
+                    "the log replicas on %s may have acknowledged writes that this machine lacks"
+                            .formatted(names(lost)));
+        }
+        int highestEpoch = survivors.stream().mapToInt(Survivor::highestEpoch).max().orElseThrow();
+        return new ForcedQuorum(best.disk(), highestEpoch + 1);
+    }
+
+    /** Changes the quorum, if that is needed. Call it once the roster is durable. */
+    public void apply() throws IOException {
+        if (chosen != null) {
+            try (MetadataLog log = new MetadataLog(new BrokerDirectory(chosen.log()))) {
+                log.becomeOnlyVoter(epoch);
+            }
+            LOG.warn("the log continues with {} as its only voter", chosen);
+        }
+    }
+
+    private static List<Survivor> read(Roster roster, List<Disk> disks) throws IOException {
+        List<Survivor> survivors = new ArrayList<>();
+        for (Disk disk : disks) {
+            BrokerDirectory directory = new BrokerDirectory(disk.log());
+            int id = directory.nodeId().orElse(-1);
+            if (id >= 0 && LogLayout.state(roster, id) != DiskState.RETIRED) {
+                try (MetadataLog log = new MetadataLog(directory)) {
+                    survivors.add(
+                            new Survivor(
+                                    disk,
+                                    id,
+                                    log.lastEpoch(),
+                                    log.endOffset(),
+                                    log.highestEpoch(),
+                                    log.voters()));
+                }
+            }
+        }
+        return survivors;
+    }
+
+    private static List<String> names(Collection<Integer> ids) {
+        return ids.stream().sorted().map(id -> BrokerIds.disk(id).toString()).toList();
+    }
+
+    private static OperatorException refuse(String reason) {
+        return new OperatorException(
+                ("cannot resume: %s. Nothing was changed. Bring back a missing disk or machine, or"
+                                + " restore the log from its backup with 'cyxcloud log recover'")
+                        .formatted(reason));
+    }
+}

@@ -1,0 +1,107 @@
+package io.cyxcloud.server.machine.log;
+
+import io.cyxcloud.server.broker.BrokerDirectory;
+import io.cyxcloud.server.broker.ReplicaSetting;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.DiskEntry;
+import io.cyxcloud.server.machine.core.MachineEntry;
+import io.cyxcloud.server.machine.core.Roster;
+import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.disk.DiskSet;
+import io.cyxcloud.server.machine.disk.RosterStore;
+import io.cyxcloud.server.machine.log.core.BrokerIds;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Creates a cluster's first log replica, and checks that one is left. Blocking. */
+final class LogDirectories {
+    private LogDirectories() {}
+
+    /**
+     * Formats the only voter of a new cluster. It starts only after the roster has recorded that,
+     * and a repeated attempt uses the same disk, so a crash cannot lead to two logs.
+     */
+    static void createFirst(DiskSet disks, RosterStore roster) throws IOException {
+        Optional<DiskEntry> chosen =
+                roster.self().memberDisks().stream()
+                        .filter(disk -> disk.logSlot() != DiskEntry.NO_LOG_SLOT)
+                        .findFirst();
+        Disk disk =
+                chosen.isEmpty()
+                        ? disks.healthy().getFirst()
+                        : disks.disk(chosen.get().number())
+                                .orElseThrow(() ->
+                                        new OperatorException(
+                                                "the first start was interrupted, and needs "
+                                                        + chosen.get().path()
+                                                        + " to continue"));
+        int slot = chosen.map(DiskEntry::logSlot).orElse(0);
+        roster.updateSelf(self -> self.withDisk(disk.number(), entry -> entry.withLogSlot(slot)));
+        if (!isFormatted(disk)) {
+            formatFirstVoter(disk, slot, roster);
+        }
+        var _ = roster.update(Roster::withLogCreated);
+    }
+
+    /** Replaces a log of which this machine has no replica left with an empty one. */
+    static void createEmpty(DiskSet disks, RosterStore roster) throws IOException {
+        for (Disk disk : disks.healthy()) {
+            if (isFormatted(disk)) {
+                throw new OperatorException(
+                        "%s still has a replica of the log. Move it away on all machines first"
+                                .formatted(disk.log()));
+            }
+        }
+        Disk first = disks.healthy().getFirst();
+        roster.updateSelf(self -> {
+            MachineEntry next = self;
+            for (DiskEntry disk : self.disks()) {
+                int slot = disk.number() == first.number() ? 0 : DiskEntry.NO_LOG_SLOT;
+                next = next.withDisk(disk.withLogSlot(slot));
+            }
+            return next;
+        });
+        formatFirstVoter(first, 0, roster);
+    }
+
+    /** Throws OperatorException if no machine can have a replica, instead of waiting for ever. */
+    static void requireReplica(DiskSet disks, RosterStore roster) {
+        List<Disk> healthy = disks.healthy();
+        if (roster.current().members().size() == 1
+                && healthy.stream().noneMatch(LogDirectories::isFormatted)) {
+            throw new OperatorException(
+                    "none of the disks has a replica of the log. Add the missing disks to the"
+                            + " command, or restore the log with 'cyxcloud log recover'");
+        }
+    }
+
+    /** Throws if the disk has just disappeared, so that its path is not created again. */
+    static void requirePresent(Disk disk) throws IOException {
+        if (!Files.isDirectory(disk.shared())) {
+            throw new IOException(disk + " is missing");
+        }
+    }
+
+    /** A directory that cannot be read counts as formatted. Its replica reports the error. */
+    private static boolean isFormatted(Disk disk) {
+        try {
+            return new BrokerDirectory(disk.log()).nodeId().isPresent();
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    private static void formatFirstVoter(Disk disk, int slot, RosterStore roster)
+            throws IOException {
+        MachineEntry self = roster.self();
+        new BrokerDirectory(disk.log())
+                .formatFirstVoter(
+                        BrokerIds.unused(disk.name(), Set.of()).orElseThrow(),
+                        new ReplicaSetting.Address(
+                                roster.current().host(self.number()),
+                                self.ports().logController(slot)));
+    }
+}

@@ -1,0 +1,279 @@
+package io.cyxcloud.server.machine.log;
+
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.server.broker.ReplicaServer;
+import io.cyxcloud.server.broker.ReplicaSetting;
+import io.cyxcloud.server.broker.ReplicaSetting.Address;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.machine.core.MachineEntry;
+import io.cyxcloud.server.machine.core.PortBlock;
+import io.cyxcloud.server.machine.core.Roster;
+import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.disk.DiskSet;
+import io.cyxcloud.server.machine.disk.RosterStore;
+import io.cyxcloud.server.machine.log.core.LogLayout;
+import io.cyxcloud.server.machine.log.core.LogState;
+import io.cyxcloud.server.machine.log.core.SlotPlanner;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.image.MetadataImage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs this machine's log replicas. While one of them is the active controller, it also moves the
+ * cluster's votes and partitions to where they belong. One thread does both, after a change of the
+ * roster, the disks or Kafka's metadata, and sleeps otherwise. Thread-safe.
+ */
+public final class LogReplicas implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LogReplicas.class);
+
+    /** The pause after a round of steps, in which the local metadata catches up with them. */
+    private static final long STEP_PAUSE_MS = 100;
+
+    private static final long STEP_PAUSE_MS_MAX = 2_000;
+    private static final long RETRY_MS = 500;
+
+    /** How often the time that a broker has been down is compared with the limits. */
+    private static final long DOWN_CHECK_MS = 5_000;
+
+    private static final long NO_TIMER = Long.MAX_VALUE;
+    private static final Duration STOP_MAX = Duration.ofSeconds(6);
+
+    private final CyxConfig config;
+    private final TlsFiles tls;
+    private final DiskSet disks;
+    private final RosterStore roster;
+    private final String bindAddress;
+    private final LocalReplicas replicas = new LocalReplicas(this::newReplica);
+    private final LogStateReader states = new LogStateReader();
+    private final LogReconciler reconciler = new LogReconciler(this::newAdmin);
+    private final Semaphore changes = new Semaphore(0);
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Thread thread =
+            Thread.ofPlatform().daemon().name("log-replicas").unstarted(this::run);
+    private volatile Optional<LogState> latest = Optional.empty();
+
+    private LogReplicas(
+            CyxConfig config, TlsFiles tls, DiskSet disks, RosterStore roster, String bindAddress) {
+        this.config = config;
+        this.tls = tls;
+        this.disks = disks;
+        this.roster = roster;
+        this.bindAddress = bindAddress;
+    }
+
+    /**
+     * Begins to start the replicas, and creates the log on a new cluster's first machine. The
+     * cluster's host names must resolve.
+     *
+     * @param tls a certificate with the broker role
+     * @param disks already activated
+     * @param bindAddress the IP address to listen on; empty for all
+     * @throws io.cyxcloud.server.error.OperatorException if the only machine has no replica left
+     */
+    public static LogReplicas start(
+            CyxConfig config, TlsFiles tls, DiskSet disks, RosterStore roster, String bindAddress)
+            throws IOException {
+        if (!roster.current().logCreated() && roster.identity().number() == 1) {
+            LogDirectories.createFirst(disks, roster);
+        }
+        LogDirectories.requireReplica(disks, roster);
+        LogReplicas log = new LogReplicas(config, tls, disks, roster, bindAddress);
+        roster.listen(_ -> log.changes.release());
+        disks.listen(log.new DiskEvents());
+        log.thread.start();
+        return log;
+    }
+
+    /**
+     * Formats an empty log with a new id, into which a backup can be restored. Call it before
+     * {@link #start}.
+     *
+     * @throws io.cyxcloud.server.error.OperatorException if a disk still has a replica
+     */
+    public static void createEmpty(DiskSet disks, RosterStore roster) throws IOException {
+        LogDirectories.createEmpty(disks, roster);
+    }
+
+    /** Returns the value of {@code kafka.bootstrapServers} for the cluster's own clients. */
+    public static String bootstrapServers(Roster roster) {
+        return String.join(",", LogAddresses.brokers(roster));
+    }
+
+    /** Returns the bootstrap servers by IP address, for clients outside the cluster. */
+    public static String externalServers(Roster roster) {
+        return String.join(",", LogAddresses.external(roster));
+    }
+
+    /**
+     * Returns what startup still waits for. It is empty once a local replica serves clients, and in
+     * a new cluster once all replicas vote, so that the first topics are redundant.
+     */
+    public Optional<String> pending() {
+        List<Replica> all = replicas.all();
+        int quota = LogLayout.quota(roster.current(), roster.identity().number());
+        if (quota == 0 && all.isEmpty()) {
+            return Optional.empty(); // a drained machine uses the others' replicas
+        }
+        Optional<LogState> log = latest;
+        if (log.isEmpty()) {
+            return Optional.of(
+                    "the log needs a majority of its replicas (if the other one of two disks or"
+                            + " machines is lost for good, restart with --resume)");
+        }
+        if (all.stream().noneMatch(Replica::isServing)) {
+            return Optional.of("the log replicas are starting");
+        }
+        int voterCount = log.get().voters().size();
+        return log.get().topics().isEmpty() && voterCount < quota
+                ? Optional.of("the log has %d of %d replicas".formatted(voterCount, quota))
+                : Optional.empty();
+    }
+
+    /** Stops the replicas cleanly. It waits about 20 s at most for a disk that hangs. */
+    @Override
+    public void close() {
+        closed.countDown();
+        changes.release();
+        try {
+            var _ = thread.join(STOP_MAX);
+            replicas.stopAll();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            replicas.all().forEach(Replica::stop);
+        }
+    }
+
+    private void run() {
+        try (reconciler) {
+            while (closed.getCount() > 0) {
+                long waitMs;
+                try {
+                    waitMs = runRound();
+                } catch (IOException | RuntimeException e) {
+                    LOG.warn("failed to update the log replicas; retrying", e);
+                    waitMs = DOWN_CHECK_MS;
+                }
+                var _ = changes.tryAcquire(waitMs, TimeUnit.MILLISECONDS);
+                var _ = changes.drainPermits();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns how long to wait if nothing changes, in ms. */
+    private long runRound() throws IOException, InterruptedException {
+        long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        Optional<ReplicaServer> source = mostRecent();
+        MetadataImage image = source.map(ReplicaServer::metadata).orElse(MetadataImage.EMPTY);
+        Optional<LogState> log = source.map(server -> states.read(image, server::isVoter, nowMs));
+        latest = log;
+        boolean waiting = updateReplicas(log, nowMs);
+        if (log.isEmpty() || !source.get().isActiveController()) {
+            reconciler.close();
+        } else if (reconciler.advance(log.get(), image.cluster(), roster.current())) {
+            long pauseMs = STEP_PAUSE_MS * (1 + reconciler.failureCount());
+            var _ = closed.await(Math.min(pauseMs, STEP_PAUSE_MS_MAX), TimeUnit.MILLISECONDS);
+            return 0;
+        }
+        boolean anyDown =
+                log.stream()
+                        .flatMap(state -> state.brokers().values().stream())
+                        .anyMatch(broker -> !broker.live());
+        return waiting ? RETRY_MS : anyDown ? DOWN_CHECK_MS : NO_TIMER;
+    }
+
+    private Optional<ReplicaServer> mostRecent() {
+        return replicas.all().stream()
+                .flatMap(replica -> replica.server().stream())
+                .filter(server -> !server.metadata().isEmpty())
+                .max(
+                        Comparator.comparing(ReplicaServer::isActiveController)
+                                .thenComparingLong(server -> server.metadata().offset()));
+    }
+
+    private boolean updateReplicas(Optional<LogState> log, long nowMs) throws IOException {
+        List<Disk> working = disks.healthy();
+        Roster current = roster.current();
+        SlotPlanner.Plan plan =
+                SlotPlanner.plan(
+                        current,
+                        roster.identity().number(),
+                        replicas.describe(working, nowMs),
+                        log);
+        try {
+            if (!plan.changes().isEmpty()) {
+                roster.updateSelf(self -> withSlots(self, plan.changes()));
+            }
+        } catch (IOException e) {
+            // The present replicas must run even if all disks are full.
+            var _ = replicas.follow(roster.self(), working, nowMs);
+            throw e;
+        }
+        working.stream()
+                .filter(disk -> plan.obsolete().contains(disk.number()))
+                .forEach(replicas::delete);
+        // A controller reads its bootstrap list once, and the quorum may be on newer machines.
+        List<String> controllers = LogAddresses.controllers(current);
+        replicas.all().stream()
+                .filter(one -> one.server().filter(it -> it.metadata().isEmpty()).isPresent())
+                .filter(one -> !one.setting().controllers().containsAll(controllers))
+                .forEach(Replica::stop);
+        return closed.getCount() > 0 && replicas.follow(roster.self(), working, nowMs);
+    }
+
+    private static MachineEntry withSlots(MachineEntry machine, Map<Integer, Integer> slots) {
+        MachineEntry next = machine;
+        for (Map.Entry<Integer, Integer> slot : slots.entrySet()) {
+            next = next.withDisk(slot.getKey(), disk -> disk.withLogSlot(slot.getValue()));
+        }
+        return next;
+    }
+
+    private Replica newReplica(Disk disk, int slot) {
+        MachineEntry self = roster.self();
+        String host = roster.current().host(self.number());
+        PortBlock ports = self.ports();
+        ReplicaSetting setting =
+                new ReplicaSetting(
+                        disk.name().toString(),
+                        disk.log(),
+                        bindAddress,
+                        new Address(host, ports.logInternal(slot)),
+                        new Address(host, ports.logController(slot)),
+                        new Address(self.address(), ports.logExternal(slot)),
+                        LogAddresses.controllers(roster.current()),
+                        tls,
+                        config.broker().segmentSize());
+        return new Replica(disk, slot, setting, this::newAdmin, changes::release);
+    }
+
+    private LogAdmin newAdmin() {
+        return new LogAdmin(bootstrapServers(roster.current()), tls);
+    }
+
+    private final class DiskEvents implements DiskSet.Listener {
+        @Override
+        public void added(Disk disk) {
+            changes.release();
+        }
+
+        @Override
+        public void failed(Disk disk, String reason) {
+            // Not left to the thread, which may be waiting for this very replica.
+            replicas.all().stream()
+                    .filter(replica -> replica.disk().equals(disk))
+                    .forEach(Replica::stop);
+            changes.release();
+        }
+    }
+}

@@ -1,0 +1,259 @@
+package io.cyxcloud.server.machine.log;
+
+import io.cyxcloud.server.broker.BrokerDirectory;
+import io.cyxcloud.server.broker.ReplicaServer;
+import io.cyxcloud.server.broker.ReplicaSetting;
+import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.log.core.BrokerIds;
+import io.cyxcloud.server.machine.log.core.LogLayout;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One run of a log replica: formats its directory if needed, starts it and stops it. All of that
+ * happens on its own threads, so a disk that hangs blocks no caller. Thread-safe.
+ */
+final class Replica implements ReplicaServer.Owner {
+    private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+    private static final Duration STOP_POLL = Duration.ofMillis(100);
+    private static final Duration JOIN_RETRY = Duration.ofMillis(500);
+
+    /** A leader notifies the voters in this time. It need not see who succeeds it. */
+    private static final Duration RESIGNATION = Duration.ofMillis(300);
+
+    /** After this time, a replica whose broker has not stopped gives up its ports and its vote. */
+    private static final Duration STOP_MAX = Duration.ofSeconds(10);
+
+    private final Disk disk;
+    private final int slot;
+    private final ReplicaSetting setting;
+    private final Supplier<LogAdmin> admins;
+    private final Runnable onChange;
+    private final Thread starter;
+    private final CountDownLatch stopRequested = new CountDownLatch(1);
+    private final CountDownLatch brokerStopped = new CountDownLatch(1);
+    private final CountDownLatch controllerMayStop = new CountDownLatch(1);
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
+    private volatile @Nullable ReplicaServer server;
+    private volatile boolean started;
+    private volatile boolean portsFree;
+
+    Replica(
+            Disk disk,
+            int slot,
+            ReplicaSetting setting,
+            Supplier<LogAdmin> admins,
+            Runnable onChange) {
+        this.disk = disk;
+        this.slot = slot;
+        this.setting = setting;
+        this.admins = admins;
+        this.onChange = onChange;
+        this.starter = thread("start").unstarted(this::run);
+    }
+
+    void start() {
+        starter.start();
+    }
+
+    Disk disk() {
+        return disk;
+    }
+
+    int slot() {
+        return slot;
+    }
+
+    ReplicaSetting setting() {
+        return setting;
+    }
+
+    /** Returns the server from its creation until it is asked to stop. */
+    Optional<ReplicaServer> server() {
+        return isStopping() ? Optional.empty() : Optional.ofNullable(server);
+    }
+
+    /** Returns whether the controller leads, even if the broker has stopped. */
+    boolean isActiveController() {
+        ReplicaServer running = server;
+        return running != null && running.isActiveController();
+    }
+
+    boolean isServing() {
+        return started && !isStopping();
+    }
+
+    boolean isStopping() {
+        return stopRequested.getCount() == 0;
+    }
+
+    /** Returns whether the directory is no longer in use. */
+    boolean isStopped() {
+        return stopped.getCount() == 0;
+    }
+
+    boolean holdsPorts() {
+        return !portsFree;
+    }
+
+    /** Returns why the replica has stopped by itself. */
+    Optional<String> failure() {
+        return Optional.ofNullable(failure.get());
+    }
+
+    /** Begins to stop the broker and then the controller. */
+    void stop() {
+        controllerMayStop.countDown();
+        stopBroker();
+    }
+
+    /** Begins to stop the broker. The controller keeps voting until {@link #stop}. */
+    synchronized void stopBroker() {
+        if (!isStopping()) {
+            stopRequested.countDown();
+            var _ = thread("stop").start(this::shutDown);
+        }
+    }
+
+    void awaitBrokerStopped(long deadlineNs) throws InterruptedException {
+        var _ = brokerStopped.await(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
+
+    boolean awaitStopped(long deadlineNs) throws InterruptedException {
+        return stopped.await(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void changed() {
+        onChange.run();
+    }
+
+    @Override
+    public void failed(String reason) {
+        if (!isStopping() && failure.compareAndSet(null, reason)) {
+            LOG.error("the log replica on {} has failed: {}", disk, reason);
+            stop();
+            onChange.run();
+        }
+    }
+
+    @Override
+    public List<Integer> assignment(List<Integer> voters, int partition) {
+        return LogLayout.assignment(voters, partition);
+    }
+
+    @Override
+    public int minInSync(List<Integer> voters) {
+        return LogLayout.minInSync(voters);
+    }
+
+    private void run() {
+        try {
+            BrokerDirectory directory = new BrokerDirectory(disk.log());
+            if (directory.nodeId().isEmpty()) {
+                join(directory);
+            }
+            if (!isStopping()) {
+                ReplicaServer opened = ReplicaServer.open(setting, this);
+                server = opened;
+                opened.start();
+                started = true;
+                LOG.info("the log replica on {} is running as broker {}", disk, opened.id());
+                onChange.run();
+            }
+        } catch (Exception | Error e) { // Kafka's Scala code also throws checked exceptions
+            LOG.debug("the log replica on {} did not start", disk, e);
+            failed(e.toString());
+        }
+    }
+
+    /** Formats the directory once the running log has confirmed that the id is unused. */
+    private void join(BrokerDirectory directory) throws IOException, InterruptedException {
+        do {
+            try (LogAdmin admin = admins.get()) {
+                LogAdmin.Members members = admin.members();
+                int id =
+                        BrokerIds.unused(disk.name(), members.brokerIds())
+                                .orElseThrow(
+                                        () -> new IOException("all of its broker ids are in use"));
+                if (!isStopping()) {
+                    LogDirectories.requirePresent(disk);
+                    directory.formatObserver(members.clusterId(), id);
+                }
+                return;
+            } catch (ExecutionException e) {
+                LOG.debug("{} cannot join the log yet", disk, e);
+            }
+        } while (!stopRequested.await(JOIN_RETRY.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    private void shutDown() {
+        long deadlineNs = System.nanoTime() + STOP_MAX.toNanos();
+        try {
+            while (starter.isAlive()) {
+                ReplicaServer starting = server;
+                if (starting != null) {
+                    starting.abortStart();
+                }
+                await(starter, deadlineNs);
+            }
+            ReplicaServer running = server;
+            if (running != null) {
+                Thread broker = thread("broker").start(running::stopBroker);
+                while (broker.isAlive()) {
+                    await(broker, deadlineNs);
+                }
+                brokerStopped.countDown();
+                controllerMayStop.await();
+                stopController(running);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            portsFree = true;
+            brokerStopped.countDown();
+            stopped.countDown();
+            onChange.run();
+        }
+    }
+
+    private void stopController(ReplicaServer running) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + STOP_MAX.toNanos();
+        Thread controller = thread("controller").start(running::stopController);
+        var _ = controller.join(RESIGNATION);
+        while (controller.isAlive()) {
+            running.leaveQuorum();
+            await(controller, deadlineNs);
+        }
+        running.closePorts();
+    }
+
+    private void await(Thread step, long deadlineNs) throws InterruptedException {
+        if (step.join(STOP_POLL) || portsFree || System.nanoTime() - deadlineNs < 0) {
+            return;
+        }
+        LOG.warn("the log replica on {} does not stop; its disk may hang", disk);
+        ReplicaServer hanging = server;
+        if (hanging != null) {
+            hanging.leaveQuorum();
+            hanging.closePorts();
+        }
+        portsFree = true;
+        onChange.run();
+    }
+
+    private Thread.Builder thread(String task) {
+        return Thread.ofPlatform().daemon().name("log-" + disk.name() + "-" + task);
+    }
+}

@@ -1,0 +1,161 @@
+package io.cyxcloud.server.machine.log.core;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
+import io.cyxcloud.server.machine.core.DiskEntry;
+import io.cyxcloud.server.machine.core.DiskName;
+import io.cyxcloud.server.machine.core.DiskState;
+import io.cyxcloud.server.machine.core.MachineEntry;
+import io.cyxcloud.server.machine.core.MachineState;
+import io.cyxcloud.server.machine.core.Roster;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/** Chooses the brokers that vote and hold all partitions (D237). */
+public final class LogLayout {
+    /** The number of replicas and voters, if there are enough disks. */
+    public static final int REPLICAS_MAX = 3;
+
+    /** A replica that is down this long while another one on its machine is up is broken. */
+    public static final long BROKEN_AFTER_MS = 30_000;
+
+    /** A spare replaces a machine that is down this long. It exceeds the time for a reboot. */
+    public static final long REPLACE_AFTER_MS = 300_000;
+
+    /** A failure or a drain does not take the log below this number of replicas. */
+    private static final int REPLICAS_MIN = 2;
+
+    private LogLayout() {}
+
+    /**
+     * Returns how many replicas a machine should run. Every active machine runs one, and fewer than
+     * three machines share the rest.
+     */
+    public static int quota(Roster roster, int machine) {
+        Map<Integer, Integer> quotas = new HashMap<>();
+        int total = 0;
+        for (int round = 0; round < REPLICAS_MAX; round++) {
+            for (MachineEntry entry : roster.machines()) {
+                if (diskCount(entry, Set.of(DiskState.ACTIVE)) > round
+                        && (round == 0 || total < REPLICAS_MAX)) {
+                    quotas.merge(entry.number(), 1, Integer::sum);
+                    total++;
+                }
+            }
+        }
+        return quotas.getOrDefault(machine, 0);
+    }
+
+    /**
+     * Returns how many of these replicas must have a record before it is acknowledged, so that it
+     * is on two machines, or on two disks if there is only one machine.
+     */
+    public static int minInSync(Collection<Integer> replicas) {
+        Map<Integer, Long> byMachine =
+                replicas.stream().collect(groupingBy(BrokerIds::machine, counting()));
+        return byMachine.size() < 2
+                ? Math.clamp(replicas.size(), 1, 2)
+                : Math.toIntExact(Collections.max(byMachine.values())) + 1;
+    }
+
+    /** Orders a partition's replicas so that the preferred leaders are spread over them. */
+    public static List<Integer> assignment(Collection<Integer> replicas, int partition) {
+        List<Integer> ordered = new ArrayList<>(new TreeSet<>(replicas));
+        Collections.rotate(ordered, -partition);
+        return List.copyOf(ordered);
+    }
+
+    /**
+     * Returns the brokers that should vote and hold all partitions. They are on as many machines as
+     * possible, and otherwise the present ones, so a broker that is down for a while stays.
+     */
+    public static Set<Integer> target(LogState log, Roster roster) {
+        List<Integer> candidates =
+                log.brokers().keySet().stream()
+                        .filter(id -> log.isLive(id) || log.voters().contains(id))
+                        .filter(id -> !isUnwanted(log, roster, id))
+                        .toList();
+        Set<Integer> chosen = new TreeSet<>();
+        Comparator<Integer> preference =
+                Comparator.comparing((Integer id) -> countOnMachine(chosen, id))
+                        .thenComparing(id -> log.downMs(id) >= REPLACE_AFTER_MS)
+                        .thenComparing(id -> !log.voters().contains(id))
+                        .thenComparing(id -> !log.holdsPartitions(id))
+                        .thenComparing(Comparator.naturalOrder());
+        IntStream.range(0, REPLICAS_MAX)
+                .forEach(_ ->
+                        candidates.stream()
+                                .filter(id -> !chosen.contains(id))
+                                .min(preference)
+                                .ifPresent(chosen::add));
+        int missingCount = Math.max(0, floor(roster) - chosen.size());
+        chosen.addAll(
+                log.voters().stream()
+                        .filter(id -> !chosen.contains(id) && log.brokers().containsKey(id))
+                        .filter(id -> state(roster, id) != DiskState.RETIRED)
+                        .sorted(
+                                Comparator.comparing((Integer id) -> !log.isLive(id))
+                                        .thenComparing(Comparator.naturalOrder()))
+                        .limit(missingCount)
+                        .toList());
+        return chosen.isEmpty() ? log.voters() : chosen;
+    }
+
+    /** Returns whether a broker should be replaced without waiting for it. */
+    static boolean isUnwanted(LogState log, Roster roster, int id) {
+        return state(roster, id) != DiskState.ACTIVE
+                || (log.downMs(id) >= BROKEN_AFTER_MS
+                        && log.brokers().keySet().stream()
+                                .filter(log::isLive)
+                                .anyMatch(other ->
+                                        BrokerIds.machine(other) == BrokerIds.machine(id)));
+    }
+
+    /**
+     * Returns the state of a broker's disk, taking its machine's state into account. A disk that
+     * this copy of the roster does not have yet is active.
+     */
+    public static DiskState state(Roster roster, int brokerId) {
+        DiskName name = BrokerIds.disk(brokerId);
+        DiskState disk =
+                roster.machine(name.machine())
+                        .flatMap(machine -> machine.disk(name.disk()))
+                        .map(DiskEntry::state)
+                        .orElse(DiskState.ACTIVE);
+        return switch (roster.machine(name.machine())
+                .map(MachineEntry::state)
+                .orElse(MachineState.ACTIVE)) {
+            case ACTIVE -> disk;
+            case DRAINING -> disk == DiskState.ACTIVE ? DiskState.DRAINING : disk;
+            case REMOVED -> DiskState.RETIRED;
+        };
+    }
+
+    private static int floor(Roster roster) {
+        long staying =
+                roster.machines().stream()
+                        .mapToLong(entry ->
+                                diskCount(entry, Set.of(DiskState.ACTIVE, DiskState.FAILED)))
+                        .sum();
+        return Math.clamp(staying, 1, REPLICAS_MIN);
+    }
+
+    private static long diskCount(MachineEntry machine, Set<DiskState> states) {
+        return machine.state() == MachineState.ACTIVE
+                ? machine.disks().stream().filter(disk -> states.contains(disk.state())).count()
+                : 0;
+    }
+
+    private static long countOnMachine(Set<Integer> ids, int id) {
+        return ids.stream().filter(one -> BrokerIds.machine(one) == BrokerIds.machine(id)).count();
+    }
+}
