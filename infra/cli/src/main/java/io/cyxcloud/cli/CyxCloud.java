@@ -31,6 +31,7 @@ import io.cyxcloud.cli.roles.PlacementCommand;
 import io.cyxcloud.cli.roles.ProjectionCommand;
 import io.cyxcloud.cli.roles.RelayCommand;
 import io.cyxcloud.cli.roles.RepairCommand;
+import io.cyxcloud.cli.roles.ServerCommand;
 import io.cyxcloud.cli.setup.ConfigCommand;
 import io.cyxcloud.cli.setup.InitCommand;
 import io.cyxcloud.cli.setup.KeysCommand;
@@ -75,6 +76,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class CyxCloud {
     private static final List<Class<?>> COMMANDS =
             List.of(
+                    ServerCommand.class,
                     DevCommand.class,
                     BrokerCommand.class,
                     NodeCommand.class,
@@ -180,6 +182,7 @@ public final class CyxCloud {
         addHelp(line);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setUsageHelpAutoWidth(true);
+        line.setExpandAtFiles(false); // server --join @FILE waits for the file
         line.setParameterExceptionHandler(CyxCloud::reportUsageError);
         line.setExecutionExceptionHandler(
                 (failure, failed, _) -> command.reportFailure(failure, failed));

@@ -10,6 +10,9 @@ import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.KeySection;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.run.LocalRoles;
+import io.cyxcloud.server.machine.run.Readiness;
+import io.cyxcloud.server.machine.run.RoleSpec;
 import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.process.ChildProcess;
@@ -104,7 +107,7 @@ public final class DevCluster implements AutoCloseable {
         }
         this.report = report;
         this.startup = new StartupWatch(this.config.kafka().waitMax(), report);
-        this.local = new LocalRoles(this.config, startup);
+        this.local = new LocalRoles("dev", this.config, startup, LOG::error);
         this.children = new Supervisor(this.config.dev().restart(), report);
         Stream.of(
                         plan.brokers(),

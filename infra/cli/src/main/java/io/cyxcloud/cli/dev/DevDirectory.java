@@ -96,6 +96,16 @@ public final class DevDirectory implements AutoCloseable {
         }
     }
 
+    /** Returns whether the process that last locked a directory still exists. */
+    public static boolean isInUse(Path root) {
+        try {
+            long pid = Long.parseLong(Files.readString(root.resolve("lock")).strip());
+            return ProcessHandle.of(pid).isPresent();
+        } catch (IOException | NumberFormatException e) {
+            return false;
+        }
+    }
+
     /** Returns the certificate that CLI commands use for the cluster in a directory. */
     public static TlsFiles operator(Path root) {
         return CertificateAuthority.files(root.resolve(PKI), OPERATOR);

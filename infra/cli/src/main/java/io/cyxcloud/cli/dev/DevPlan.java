@@ -6,6 +6,7 @@ import io.cyxcloud.server.broker.BrokerDisk;
 import io.cyxcloud.server.broker.BrokerServer;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.machine.run.RoleSpec;
 import io.cyxcloud.server.pki.CertificateAuthority;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;

@@ -5,7 +5,9 @@ import io.cyxcloud.cli.doctor.Diagnosis.Grade;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.server.machine.run.LocalServer;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,13 +43,17 @@ public final class DoctorCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         // An invalid configuration fails here, with its location in the message.
         CyxConfig config = broker.load("doctor");
-        Optional<DevPorts> dev = DevPorts.read(broker.data());
-        List<Diagnosis> diagnoses =
-                new ArrayList<>(
-                        MachineChecks.run(
-                                dev.isPresent()
-                                        ? List.of(broker.data())
-                                        : MachineChecks.directories(config)));
+        Optional<LocalServer> server = broker.server();
+        Optional<DevPorts> dev =
+                server.isPresent() ? Optional.empty() : DevPorts.read(broker.data());
+        List<Path> directories;
+        if (server.isPresent()) {
+            directories = server.get().info().directories().stream().map(Path::of).toList();
+        } else {
+            directories =
+                    dev.isPresent() ? List.of(broker.data()) : MachineChecks.directories(config);
+        }
+        List<Diagnosis> diagnoses = new ArrayList<>(MachineChecks.run(directories));
         diagnoses.addAll(CertificateChecks.run(config, Instant.now()));
         List<Diagnosis> brokers = new BrokerChecks(config.kafka()).run();
         diagnoses.addAll(brokers);

@@ -8,6 +8,11 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.disk.DiskLabel;
+import io.cyxcloud.server.machine.disk.RosterFile;
+import io.cyxcloud.server.machine.run.Machine;
+import io.cyxcloud.server.machine.run.MachineOptions;
 import io.cyxcloud.tools.restore.NodeBackup;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,10 +36,11 @@ import picocli.CommandLine.Spec;
         description = "Rebuild the log from the storage nodes after all brokers are lost.",
         footer = {
             "It needs only the nodes' disks, the key file and new, empty brokers, and prints the"
-                    + " recovery point. Stop all other roles first. For a development cluster, it"
+                    + " recovery point. Stop all other roles first. For servers and dev, it"
                     + " starts the brokers itself. If it is interrupted, start again with new brokers.",
             "With --node, the nodes must not be able to reach the new brokers until it has finished.",
             "Examples:",
+            "  cyxcloud log recover /mnt/d1 /mnt/d2 /mnt/d3 /mnt/d4",
             "  cyxcloud log recover --data data",
             "  cyxcloud log recover /mnt/node-* --key-file master.key --config operator.yaml"
         })
@@ -45,7 +51,8 @@ public final class RecoverCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "DIR",
             arity = "0..*",
-            description = "Data directories of stopped nodes, or their parent directories.")
+            description =
+                    "Disks of stopped servers, or data directories of stopped nodes, or their parents.")
     private List<Path> directories = new ArrayList<>();
 
     @Option(
@@ -72,6 +79,10 @@ public final class RecoverCommand implements Callable<Integer> {
         if (!directories.isEmpty() && !nodes.isEmpty()) {
             throw new OperatorException("specify either directories or --node, not both");
         }
+        if (directories.stream().anyMatch(DiskLabel::existsIn)) {
+            recoverServer();
+            return 0;
+        }
         CyxConfig config = withKeyFile(broker.loader("log")).load();
         Map<NodeId, NodeEndpoint> endpoints = endpoints();
         CyxConfig.Kafka kafka = broker.awaitBroker("log").kafka();
@@ -83,6 +94,40 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         progress("Next: delete repair.dataDir of each repair role, and start all roles.");
         return 0;
+    }
+
+    /** Restores into new replicas on the machine of the first disk. */
+    private void recoverServer() throws IOException, InterruptedException {
+        List<Disk> disks = directories.stream().flatMap(path -> Disk.in(path).stream()).toList();
+        if (disks.size() < directories.size()) {
+            throw new OperatorException("list only disks of servers that have an intact disk.json");
+        }
+        List<Path> own =
+                disks.stream()
+                        .filter(disk ->
+                                disk.label().machine().equals(disks.getFirst().label().machine()))
+                        .map(Disk::root)
+                        .toList();
+        // The S3 port is never opened, but the roster keeps it.
+        int s3Port =
+                RosterFile.read(disks.getFirst().rosterFile())
+                        .machine(disks.getFirst().name().machine())
+                        .orElseThrow()
+                        .s3Port();
+        ConfigLoader settings =
+                broker.settings().setIfAbsent("gateway.port", String.valueOf(s3Port));
+        MachineOptions options = new MachineOptions(settings, own, "", false, System.getenv());
+        try (Machine machine = Machine.open(options, this::progress, this::progress)) {
+            CyxConfig config = withKeyFile(machine.operatorConfig()).load();
+            List<Path> shards = disks.stream().map(Disk::shards).toList();
+            try (NodeBackup backup = NodeBackup.ofDisks(config, shards, this::progress)) {
+                machine.startEmptyLog();
+                recover(config.kafka(), backup);
+            }
+        }
+        progress(
+                "Next: delete state/ on the disks of the other machines, if there are any, and start"
+                        + " 'cyxcloud server'.");
     }
 
     private void recoverDevCluster() throws Exception {

@@ -6,6 +6,7 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.shardstore.engine.OfflineDiskInspector;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
 import io.cyxcloud.shardstore.protocol.ShardException;
@@ -41,7 +42,9 @@ public final class StoreCommand {
             description = "Check that the index matches the segments, and verify every shard.",
             footer = "Exit code: 0 if the store is intact, 1 otherwise.")
     int check(
-            @Parameters(paramLabel = "DIR", description = "The node's data directory.")
+            @Parameters(
+                            paramLabel = "DIR",
+                            description = "A server's disk, or a node's data directory.")
                     Path directory)
             throws IOException {
         return inspect(
@@ -59,7 +62,9 @@ public final class StoreCommand {
 
     @Command(name = "stats", description = "Count segments, shards and bytes.")
     int stats(
-            @Parameters(paramLabel = "DIR", description = "The node's data directory.")
+            @Parameters(
+                            paramLabel = "DIR",
+                            description = "A server's disk, or a node's data directory.")
                     Path directory,
             @Option(names = "--json", description = "Print a JSON object.") boolean json)
             throws IOException {
@@ -86,7 +91,9 @@ public final class StoreCommand {
             description = "Show a shard's location on disk and verify its bytes.",
             footer = "Exit code: 0 if the shard is intact, 1 if it is corrupt or missing.")
     int dump(
-            @Parameters(paramLabel = "DIR", description = "The node's data directory.")
+            @Parameters(
+                            paramLabel = "DIR",
+                            description = "A server's disk, or a node's data directory.")
                     Path directory,
             @Parameters(
                             paramLabel = "SHARD",
@@ -123,7 +130,8 @@ public final class StoreCommand {
 
     private int inspect(Path directory, Inspection inspection) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
-        try (OfflineDiskInspector store = new OfflineDiskInspector(directory)) {
+        try (OfflineDiskInspector store =
+                new OfflineDiskInspector(Disk.in(directory).map(Disk::shards).orElse(directory))) {
             return inspection.run(store, out);
         } catch (StorageDirectoryException | ShardException e) {
             throw new OperatorException(String.valueOf(e.getMessage()), e);

@@ -9,7 +9,12 @@ import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.SchemaSection;
 import io.cyxcloud.server.context.LogHistory;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.disk.DiskLabel;
+import io.cyxcloud.server.machine.run.LocalServer;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,15 +24,16 @@ public final class BrokerOptions {
     @Option(
             names = "--bootstrap",
             paramLabel = "HOST:PORT",
-            description = "Broker address (default: that of the dev cluster in --data).")
+            description = "Broker address (default: that of the cluster in --data).")
     private @Nullable String bootstrap;
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            defaultValue = "data",
-            description = "Data directory of a dev cluster (default: ${DEFAULT-VALUE}).")
-    private Path data = Path.of("data");
+            description =
+                    "A disk of a server, or the data directory of a dev cluster. Default: the server"
+                            + " that runs on this machine, or the dev cluster in ./data.")
+    private @Nullable Path data;
 
     @Mixin private ConfigOptions config = new ConfigOptions();
 
@@ -69,7 +75,34 @@ public final class BrokerOptions {
 
     /** Returns the dev cluster's directory, which may not exist. */
     public Path data() {
-        return data;
+        return data == null ? Path.of("data") : data;
+    }
+
+    /**
+     * Returns the server on this machine that the options select. Without options, a running dev
+     * cluster in {@code ./data} comes first.
+     *
+     * @throws OperatorException if several servers run, or the server of the given disk does not
+     */
+    public Optional<LocalServer> server() {
+        if (data != null) {
+            Optional<LocalServer> server = LocalServer.ofDisk(System.getenv(), data);
+            if (server.isEmpty() && DiskLabel.existsIn(data)) {
+                throw new OperatorException(
+                        ("no server of this user runs on %s. Start 'cyxcloud server', or run this"
+                                        + " command as the server's user")
+                                .formatted(data));
+            }
+            return server;
+        }
+        ConfigLoader given = config.loader();
+        boolean namesCluster =
+                bootstrap != null
+                        || given.isSet("kafka.bootstrapServers")
+                        || given.isSet("tls.certificate");
+        return namesCluster || DevDirectory.isInUse(data())
+                ? Optional.empty()
+                : LocalServer.only(System.getenv());
     }
 
     /** Loads the configuration without contacting the cluster. */
@@ -79,7 +112,7 @@ public final class BrokerOptions {
 
     /** Returns a loader for the same configuration. */
     public ConfigLoader loader(String command) {
-        return loader(command, DevDirectory.operator(data));
+        return loader(command, PeerRole.OPERATOR);
     }
 
     /** Returns only the settings that the user gave, for a command that runs the cluster itself. */
@@ -91,33 +124,42 @@ public final class BrokerOptions {
      * Loads the configuration, keeping its wait limit, for a command that may precede the brokers.
      */
     public CyxConfig loadWithConfiguredWait() {
-        return loader(DevDirectory.operator(data)).load();
+        return loader(PeerRole.OPERATOR).load();
     }
 
     /** Returns a configuration loader that uses the gateway's certificate. */
     ConfigLoader gatewayLoader(String command) {
-        return loader(command, DevDirectory.gateway(data));
+        return loader(command, PeerRole.GATEWAY);
     }
 
-    private ConfigLoader loader(String command, TlsFiles certificate) {
-        return loader(certificate).set("kafka.waitMax", "15s", command);
+    private ConfigLoader loader(String command, PeerRole role) {
+        return loader(role).set("kafka.waitMax", "15s", command);
     }
 
-    private ConfigLoader loader(TlsFiles certificate) {
+    private ConfigLoader loader(PeerRole role) {
         ConfigLoader loader = config.loader();
-        DevPorts.read(data).ifPresent(ports -> preset(loader, ports, certificate));
+        Optional<LocalServer> server = server();
+        if (server.isPresent()) {
+            server.get().configure(loader, role);
+        } else {
+            DevPorts.read(data()).ifPresent(ports -> preset(loader, ports, role));
+        }
         if (bootstrap != null) {
             loader.set("kafka.bootstrapServers", bootstrap, "--bootstrap");
         }
         return loader;
     }
 
-    private void preset(ConfigLoader loader, DevPorts ports, TlsFiles certificate) {
+    private void preset(ConfigLoader loader, DevPorts ports, PeerRole role) {
+        TlsFiles certificate =
+                role == PeerRole.GATEWAY
+                        ? DevDirectory.gateway(data())
+                        : DevDirectory.operator(data());
         if (!ports.brokers().isEmpty()) {
             loader.setIfAbsent("kafka.bootstrapServers", ports.bootstrapServers());
         }
-        loader.setIfAbsent("kafka.topicPrefix", DevDirectory.topicPrefix(data))
-                .setIfAbsent("ingest.keyFile", DevDirectory.keyFile(data).toString())
+        loader.setIfAbsent("kafka.topicPrefix", DevDirectory.topicPrefix(data()))
+                .setIfAbsent("ingest.keyFile", DevDirectory.keyFile(data()).toString())
                 .setIfAbsent("placement.query", ports.queryServers())
                 .setIfAbsent("projection.jdbcUrl", DevDatabase.jdbcUrl(ports.database()))
                 .setIfAbsent("tls.certificate", certificate.certificate().toString())

@@ -2,6 +2,7 @@ package io.cyxcloud.cli.options;
 
 import io.cyxcloud.cli.dev.DevPorts;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.run.LocalServer;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.roles.EmbeddedGateway;
 import io.cyxcloud.tools.transfer.S3Endpoint;
@@ -10,6 +11,8 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,14 +31,14 @@ public final class EndpointOptions {
             paramLabel = "URL",
             description =
                     "S3 endpoint. Credentials come from the default AWS provider chain. Default:"
-                            + " AWS_ENDPOINT_URL, or the dev cluster in --data with its root key.")
+                            + " AWS_ENDPOINT_URL, or the local cluster (see --data) with its root key.")
     private @Nullable String endpoint;
 
     @Option(
             names = "--direct",
             description =
                     "Bypass the gateways and connect to metadata and storage nodes directly, as"
-                            + " root. Requires a gateway configuration (--config) or a dev cluster"
+                            + " root. Requires a gateway configuration (--config) or a local cluster"
                             + " (--data).")
     private boolean direct;
 
@@ -48,7 +51,12 @@ public final class EndpointOptions {
         }
         String given = endpoint == null ? System.getenv("AWS_ENDPOINT_URL") : endpoint;
         if (given == null) {
-            return open("http://127.0.0.1:" + devCluster().gateway(), rootKey());
+            Optional<LocalServer> server = cluster.server();
+            return server.isPresent()
+                    ? open(server.get().info().endpoint(), keyIn(server.get().run().credentials()))
+                    : open(
+                            "http://127.0.0.1:" + devCluster().gateway(),
+                            keyIn(cluster.data().resolve("credentials")));
         }
         if (!given.matches("https?://.+")) {
             throw new OperatorException(
@@ -111,11 +119,11 @@ public final class EndpointOptions {
                 .orElseThrow(() ->
                         new OperatorException(
                                 "no endpoint specified: set --endpoint or AWS_ENDPOINT_URL, or use"
-                                        + " --data for a dev cluster, or --direct"));
+                                        + " --data for a local cluster, or --direct"));
     }
 
-    private AwsCredentialsProvider rootKey() {
-        RootCredentials root = RootCredentials.read(cluster.data().resolve("credentials"));
+    private static AwsCredentialsProvider keyIn(Path file) {
+        RootCredentials root = RootCredentials.read(file);
         return S3Endpoint.keyPair(root.accessKey(), root.secret());
     }
 }

@@ -7,6 +7,7 @@ import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.tools.salvage.DirectoryTarget;
 import io.cyxcloud.tools.salvage.EndpointTarget;
 import io.cyxcloud.tools.salvage.Salvage;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -57,7 +59,7 @@ public final class SalvageCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "DIR",
             arity = "1..*",
-            description = "Node data directories, or their parent directories.")
+            description = "Disks of servers, node data directories, or their parent directories.")
     private List<Path> directories;
 
     @Option(
@@ -70,9 +72,10 @@ public final class SalvageCommand implements Callable<Integer> {
     @Option(
             names = "--key-file",
             paramLabel = "FILE",
-            defaultValue = "data/keys/master.key",
-            description = "The gateways' key file (default: ${DEFAULT-VALUE}).")
-    private Path keyFile;
+            description =
+                    "The gateways' key file. Default: the newest one on the given disks of a server,"
+                            + " or data/keys/master.key.")
+    private @Nullable Path givenKeyFile;
 
     @Option(
             names = "--passphrase",
@@ -131,7 +134,18 @@ public final class SalvageCommand implements Callable<Integer> {
         }
     }
 
+    private Path keyFile() {
+        return givenKeyFile != null
+                ? givenKeyFile
+                : directories.stream()
+                        .flatMap(directory -> Disk.in(directory).stream())
+                        .map(Disk::keyFile)
+                        .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
+                        .orElse(Path.of("data/keys/master.key"));
+    }
+
     private KeyRing keys() throws IOException {
+        Path keyFile = keyFile();
         if (!Files.exists(keyFile)) { // Opening a missing key file would create a new one.
             throw new OperatorException(
                     keyFile + " does not exist: expected the cluster's key file");

@@ -92,10 +92,15 @@ public final class ConfigLoader {
 
     /** Sets one key unless it is already set. */
     public ConfigLoader setIfAbsent(String path, String value) {
-        if (tree.at("/" + path.replace('.', '/')).isMissingNode()) {
+        if (!isSet(path)) {
             put(path, value, "preset");
         }
         return this;
+    }
+
+    /** Returns whether a key has a value other than by default. */
+    public boolean isSet(String path) {
+        return !tree.at("/" + path.replace('.', '/')).isMissingNode();
     }
 
     /** Returns an independent copy of this loader. */

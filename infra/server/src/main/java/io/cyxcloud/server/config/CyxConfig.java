@@ -496,6 +496,11 @@ public record CyxConfig(
             @Doc("datacenter of this process; empty: infer locality from the round-trip time")
                     @Default("")
                     String datacenter,
+            @Doc(
+                            "address on which storage nodes and metadata instances listen; empty:"
+                                    + " the one that they advertise")
+                    @Default("")
+                    String listenAddress,
             @Doc("largest UDP payload that the network paths carry, in bytes")
                     @Default("1350")
                     @Range(min = 1200, max = 16_000)

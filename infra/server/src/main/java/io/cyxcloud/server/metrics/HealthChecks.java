@@ -57,6 +57,24 @@ public final class HealthChecks {
         return () -> checks.put(role, new Check(() -> Optional.of("has stopped")));
     }
 
+    /** Removes a role that the process no longer needs. */
+    public void remove(String role) {
+        checks.remove(role);
+    }
+
+    /** Returns why a role is not ready. Blocks for up to two seconds. */
+    public Optional<String> problem(String role) {
+        Check check = checks.get(role);
+        return check == null
+                ? Optional.of("has not started")
+                : awaitResult(check.run(), System.nanoTime() + CHECK_TIMEOUT.toNanos());
+    }
+
+    /** Runs a role's check on this thread, without a timeout. For checks that do not block. */
+    public Optional<String> problemNow(String role) {
+        return Optional.ofNullable(checks.get(role)).flatMap(check -> check.problem.get());
+    }
+
     /** Marks the process as failed in a way that only a restart can fix. */
     public void fail(String reason) {
         failure = reason;
@@ -69,9 +87,7 @@ public final class HealthChecks {
 
     /** Returns whether a role has started and is ready. Blocks for up to two seconds. */
     public boolean isReady(String role) {
-        Check check = checks.get(role);
-        return check != null
-                && awaitResult(check.run(), System.nanoTime() + CHECK_TIMEOUT.toNanos()).isEmpty();
+        return problem(role).isEmpty();
     }
 
     /** Returns why the process needs a restart, if it does. */

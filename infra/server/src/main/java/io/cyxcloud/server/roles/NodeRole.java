@@ -46,6 +46,7 @@ final class NodeRole {
                         new NodeLocation(
                                 node.datacenter(), node.rack(), node.hostName(), node.fileSystem()),
                         new NodeEndpoint(node.host(), node.port()),
+                        config.net().listenAddress(),
                         relays(node),
                         directories,
                         TlsSection.files(config.tls()),

@@ -145,6 +145,7 @@ final class PlacementRole {
                         cacheBytes(config, context.hasManyRoles() ? 0 : memoryBytes()),
                         config.log().retention(),
                         endpoint,
+                        config.net().listenAddress(),
                         TlsSection.files(config.tls()),
                         group(config),
                         rules(config));

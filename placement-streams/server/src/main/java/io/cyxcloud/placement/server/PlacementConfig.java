@@ -13,7 +13,8 @@ import java.time.Duration;
  * @param stateDir the directory of the state stores, which are rebuilt from the log if it is empty
  * @param cacheBytes the off-heap memory of the stores; at least {@link #CACHE_BYTES_MIN}
  * @param retention how long a deleted row may stay in the stores' files
- * @param endpoint the address on which the query server listens and gateways reach it
+ * @param endpoint the address at which gateways reach the query server
+ * @param listenHost the address to listen on; empty: that of the endpoint
  * @param tls a certificate with the placement role
  * @param group how partitions are shared with other instances
  * @param rules must be identical on all instances
@@ -24,6 +25,7 @@ public record PlacementConfig(
         long cacheBytes,
         Duration retention,
         QueryEndpoint endpoint,
+        String listenHost,
         TlsFiles tls,
         GroupConfig group,
         PlacementRules rules) {
@@ -37,5 +39,9 @@ public record PlacementConfig(
         if (name.isEmpty()) {
             throw new IllegalArgumentException("name: must not be empty");
         }
+    }
+
+    QueryEndpoint listenEndpoint() {
+        return listenHost.isEmpty() ? endpoint : new QueryEndpoint(listenHost, endpoint.port());
     }
 }

@@ -121,7 +121,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
                                                 .thenApply(LogPosition::offset)),
                         listener);
         try {
-            server = new QueryServer(config.endpoint(), config.tls(), queries);
+            server = new QueryServer(config.listenEndpoint(), config.tls(), queries);
         } catch (RuntimeException e) {
             queries.close();
             folds.close();

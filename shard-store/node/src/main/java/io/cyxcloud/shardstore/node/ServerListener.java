@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * The shard server of a node that accepts direct connections.
  *
- * @param endpoint the listen address
+ * @param endpoint the advertised address
  * @param localNodes the registry through which clients in this process reach the node
  */
 record ServerListener(ShardServer server, NodeEndpoint endpoint, LocalNodes localNodes)
@@ -28,7 +28,7 @@ record ServerListener(ShardServer server, NodeEndpoint endpoint, LocalNodes loca
         ShardServer server =
                 new ShardServer(
                         config.id(),
-                        config.endpoint(),
+                        config.listenEndpoint(),
                         handler,
                         config.limits().server(),
                         config.tls(),

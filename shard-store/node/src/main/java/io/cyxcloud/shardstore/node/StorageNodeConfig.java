@@ -11,7 +11,8 @@ import java.util.List;
 /**
  * The configuration of one storage node.
  *
- * @param endpoint the listen and advertised address; unused if relays are configured
+ * @param endpoint the advertised address; unused if relays are configured
+ * @param listenHost the address to listen on; empty: that of the endpoint
  * @param relays relays in order of preference, for a node that cannot accept connections; if not
  *     empty, the node does not listen
  * @param dataDirs one directory per disk; created if missing and permanently bound to this node id
@@ -23,6 +24,7 @@ public record StorageNodeConfig(
         NodeId id,
         NodeLocation location,
         NodeEndpoint endpoint,
+        String listenHost,
         List<NodeEndpoint> relays,
         List<Path> dataDirs,
         TlsFiles tls,
@@ -34,6 +36,10 @@ public record StorageNodeConfig(
         if (dataDirs.isEmpty()) {
             throw new IllegalArgumentException("dataDirs: expected at least one");
         }
+    }
+
+    NodeEndpoint listenEndpoint() {
+        return listenHost.isEmpty() ? endpoint : new NodeEndpoint(listenHost, endpoint.port());
     }
 
     /** Returns the endpoints that the node may advertise. It uses one at a time. */
@@ -53,6 +59,7 @@ public record StorageNodeConfig(
                 id,
                 location,
                 endpoint,
+                "",
                 List.of(),
                 List.of(dataDir),
                 tls,

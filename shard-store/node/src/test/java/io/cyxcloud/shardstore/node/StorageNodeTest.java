@@ -139,6 +139,7 @@ final class StorageNodeTest {
                 id,
                 new NodeLocation("dc1", "r1"),
                 new NodeEndpoint("127.0.0.1", port),
+                "",
                 relays,
                 directories,
                 new TlsFiles(directory, directory, directory),

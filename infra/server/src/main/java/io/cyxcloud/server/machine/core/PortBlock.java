@@ -10,6 +10,7 @@ import java.util.Objects;
  * +1        metadata queries
  * +2..+10   three log slots: internal, controller and external listener
  * +11..+58  storage nodes, one per disk (TCP and UDP)
+ * +59       console, unless it has its own port
  * </pre>
  */
 public record PortBlock(int first) {
@@ -23,7 +24,7 @@ public record PortBlock(int first) {
     private static final int DISK_OFFSET = LOG_OFFSET + LOG_SLOTS * PORTS_PER_LOG_SLOT;
 
     /** The number of ports in a block. */
-    public static final int SIZE = DISK_OFFSET + DISKS_MAX;
+    public static final int SIZE = DISK_OFFSET + DISKS_MAX + 1;
 
     public PortBlock {
         if (first < 1 || first > 65_536 - SIZE) {
@@ -57,6 +58,10 @@ public record PortBlock(int first) {
     /** Returns a storage node's port. Disk numbers that differ by {@link #DISKS_MAX} share one. */
     public int node(int diskNumber) {
         return first + DISK_OFFSET + (diskNumber - 1) % DISKS_MAX;
+    }
+
+    public int console() {
+        return first + SIZE - 1;
     }
 
     public boolean contains(int port) {

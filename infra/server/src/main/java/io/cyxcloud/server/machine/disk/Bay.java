@@ -1,11 +1,15 @@
 package io.cyxcloud.server.machine.disk;
 
+import static java.util.Objects.requireNonNull;
+
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * the monitor's thread.
  */
 final class Bay {
-    private static final int HANG_ROUNDS = 3;
+    /** A saturated disk can take seconds for one read, and has not failed. */
+    private static final int HANG_ROUNDS = 8;
 
     /** After an I/O error a disk is tried again, at intervals that double up to the maximum. */
     private static final int RETRY_ROUNDS_MIN = 15;
@@ -25,6 +30,8 @@ final class Bay {
     private final Path path;
     private final DiskCalls calls;
     private @Nullable DiskLock lock;
+    private @Nullable DeviceProbe device;
+    private Future<Path> released;
     private @Nullable Disk disk;
     private @Nullable Future<Boolean> probe;
     private @Nullable Future<Inspection> inspection;
@@ -37,6 +44,7 @@ final class Bay {
     Bay(Path path, DiskCalls calls) {
         this.path = path;
         this.calls = calls;
+        this.released = CompletableFuture.completedFuture(path);
     }
 
     Path path() {
@@ -50,6 +58,7 @@ final class Bay {
     /** Locks the directory unless it is locked, creating it if necessary. */
     void lock() throws IOException {
         if (lock == null) {
+            DiskCalls.await(released);
             lock = calls.call(() -> DiskLock.acquire(path));
         }
     }
@@ -92,38 +101,33 @@ final class Bay {
         });
     }
 
-    void fill(Disk working) {
+    void fill(Disk working) throws IOException {
+        device = calls.call(() -> new DeviceProbe(path));
         disk = working;
         workingRounds = 0;
         roundsUntilRetry = 0;
     }
 
-    /** Gives up the disk and the lock, so that the file system can be unmounted. */
-    void empty() {
+    /** Gives up the disk and closes its files, so that the file system can be unmounted. */
+    Future<Path> empty() {
         DiskLock held = lock;
-        if (held != null) {
-            var _ =
-                    calls.submit(() -> {
-                        held.close();
-                        return held;
-                    });
-        }
+        DeviceProbe reader = device;
         lock = null;
+        device = null;
         disk = null;
         probe = null;
         previous = null;
-    }
-
-    /** Releases the lock before it returns, unless the device hangs. */
-    void close() throws IOException {
-        DiskLock held = lock;
-        lock = null;
-        if (held != null) {
-            calls.call(() -> {
-                held.close();
-                return held;
-            });
+        if (held == null) {
+            return released;
         }
+        released =
+                calls.submit(() -> {
+                    try (held;
+                            reader) {
+                        return path;
+                    }
+                });
+        return released;
     }
 
     /** Delays the next use of what is in the directory now. */
@@ -136,19 +140,20 @@ final class Bay {
         return roundsUntilRetry > 0;
     }
 
-    /** Runs a round for a working disk, and returns why it has failed. Costs two stat calls. */
-    Optional<String> probe() throws InterruptedException {
-        DiskLock held = lock;
+    /** Runs a round for a working disk, and returns why it has failed. */
+    Optional<String> probe(Duration patience) throws InterruptedException {
+        DiskLock held = requireNonNull(lock);
+        DeviceProbe reader = requireNonNull(device);
         if (probe == null) {
             probe =
-                    calls.submit(
-                            () -> held != null && held.isInPlace() && DiskLabel.existsIn(path));
+                    calls.submit(() ->
+                            held.isInPlace() && DiskLabel.existsIn(path) && reader.isReadable());
             probeRounds = 0;
         }
         if (++workingRounds > RETRY_ROUNDS_MAX) {
             retryRounds = RETRY_ROUNDS_MIN;
         }
-        Optional<Boolean> present = DiskCalls.poll(probe);
+        Optional<Boolean> present = DiskCalls.poll(probe, patience);
         if (present.isEmpty()) {
             return ++probeRounds >= HANG_ROUNDS
                     ? Optional.of("it does not respond")
@@ -164,12 +169,12 @@ final class Bay {
      * Runs a round for an empty bay. Returns the content once it has been the same twice in a row,
      * so that a directory is left alone while it is being deleted or mounted.
      */
-    Optional<Inspection> inspect() throws InterruptedException {
+    Optional<Inspection> inspect(Duration patience) throws InterruptedException {
         roundsUntilRetry = Math.max(0, roundsUntilRetry - 1);
         if (inspection == null) {
             inspection = calls.submit(() -> Inspection.of(path));
         }
-        Optional<Inspection> found = DiskCalls.poll(inspection);
+        Optional<Inspection> found = DiskCalls.poll(inspection, patience);
         if (found.isEmpty()) {
             return found;
         }

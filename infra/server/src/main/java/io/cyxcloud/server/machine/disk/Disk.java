@@ -1,7 +1,9 @@
 package io.cyxcloud.server.machine.disk;
 
 import io.cyxcloud.server.machine.core.DiskName;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -15,6 +17,15 @@ public record Disk(Path root, DiskLabel label) {
     static final String SHARDS = "shards";
     static final String LOG = "log";
     static final String STATE = "state";
+
+    /** Returns the disk in a directory, for offline tools; empty if it has no intact label. */
+    public static Optional<Disk> in(Path directory) {
+        try {
+            return Optional.of(new Disk(directory.toAbsolutePath(), DiskLabel.read(directory)));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
 
     public int number() {
         return label.number();
@@ -31,6 +42,10 @@ public record Disk(Path root, DiskLabel label) {
     /** Returns the directory with this disk's copy of the shared files, mode 700. */
     public Path shared() {
         return root.resolve(SHARED);
+    }
+
+    public Path keyFile() {
+        return shared().resolve("keys").resolve("master.key");
     }
 
     public Path rosterFile() {

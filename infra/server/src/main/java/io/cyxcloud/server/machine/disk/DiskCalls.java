@@ -20,8 +20,6 @@ final class DiskCalls implements AutoCloseable {
     /** Long enough for a disk to spin up. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private static final long POLL_MS = 50;
-
     private final ExecutorService threads =
             Executors.newCachedThreadPool(
                     Thread.ofPlatform().daemon().name("disk-probe-", 1).factory());
@@ -52,9 +50,9 @@ final class DiskCalls implements AutoCloseable {
     }
 
     /** Returns the result of a call that cannot fail, or empty if it is taking long. */
-    static <T> Optional<T> poll(Future<T> result) throws InterruptedException {
+    static <T> Optional<T> poll(Future<T> result, Duration patience) throws InterruptedException {
         try {
-            return Optional.of(result.get(POLL_MS, TimeUnit.MILLISECONDS));
+            return Optional.of(result.get(patience.toMillis(), TimeUnit.MILLISECONDS));
         } catch (TimeoutException e) {
             return Optional.empty();
         } catch (ExecutionException e) {

@@ -8,6 +8,7 @@ import io.cyxcloud.server.machine.core.MachineEntry;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -105,17 +106,21 @@ final class DiskMonitor {
         recordStates();
     }
 
-    /** Probes the working disks and inspects the other directories. */
-    void runRound() throws IOException, InterruptedException {
+    /**
+     * Probes the working disks and inspects the other directories.
+     *
+     * @param patience how long to wait for each, before its result is left to the next round
+     */
+    void runRound(Duration patience) throws IOException, InterruptedException {
         for (Bay bay : bays) {
             if (bay.disk().isPresent()) {
-                bay.probe().ifPresent(reason -> remove(bay, reason));
+                bay.probe(patience).ifPresent(reason -> remove(bay, reason));
             }
         }
         applyReports();
         for (Bay bay : bays) {
             Optional<Inspection> content =
-                    bay.disk().isPresent() ? Optional.empty() : bay.inspect();
+                    bay.disk().isPresent() ? Optional.empty() : bay.inspect(patience);
             // Without a working disk, a new one would start the machine again with no data.
             if (content.isEmpty()
                     || bay.isBackingOff()
@@ -161,7 +166,7 @@ final class DiskMonitor {
 
     private void remove(Bay bay, String reason) {
         Disk disk = bay.disk().orElseThrow();
-        bay.empty();
+        var _ = bay.empty();
         mounts.remove(disk);
         healthy = working();
         problems.put(bay.path(), "is out of service: " + reason);
@@ -191,7 +196,7 @@ final class DiskMonitor {
             problems.remove(bay.path());
             return;
         }
-        bay.empty();
+        var _ = bay.empty();
         if (!problem.get().equals(problems.put(bay.path(), problem.get()))) {
             LOG.warn("{} {}", bay.path(), problem.get());
         }
@@ -266,7 +271,7 @@ final class DiskMonitor {
                         DiskEntry.NO_LOG_SLOT));
     }
 
-    private void fill(Bay bay, DiskLabel label, Mount mount) {
+    private void fill(Bay bay, DiskLabel label, Mount mount) throws IOException {
         Disk disk = new Disk(bay.path(), label);
         bay.fill(disk);
         mounts.put(disk, mount);

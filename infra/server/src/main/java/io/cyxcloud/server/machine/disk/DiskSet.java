@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class DiskSet implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSet.class);
     private static final Duration ROUND = Duration.ofSeconds(1);
+    private static final Duration PROBE_PATIENCE = Duration.ofMillis(100);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
     private static final String RESERVED_ID = "machine-id";
 
@@ -287,10 +288,18 @@ public final class DiskSet implements AutoCloseable {
         roster.listen(_ -> wakeups.release());
     }
 
-    /** Starts to detect failed, returning and replaced disks. */
-    public void watch() {
+    /**
+     * Starts to detect failed, returning and replaced disks.
+     *
+     * @param eachRound runs about once a second, on the thread that calls the listeners
+     */
+    public void watch(Runnable eachRound) {
         isWatching = true;
-        thread = Thread.ofPlatform().daemon().name("disk-monitor").start(this::monitorUntilClosed);
+        thread =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("disk-monitor")
+                        .start(() -> monitorUntilClosed(eachRound));
     }
 
     /** Returns the working disks, ordered by number; before activation, the formatted ones. */
@@ -329,7 +338,7 @@ public final class DiskSet implements AutoCloseable {
         return requireNonNull(monitor, "the disks are not activated");
     }
 
-    private void monitorUntilClosed() {
+    private void monitorUntilClosed(Runnable eachRound) {
         long nextRoundNs = System.nanoTime() + ROUND.toNanos();
         while (!closed) {
             try {
@@ -340,7 +349,8 @@ public final class DiskSet implements AutoCloseable {
                 }
                 if (System.nanoTime() - nextRoundNs >= 0) {
                     nextRoundNs = System.nanoTime() + ROUND.toNanos();
-                    monitor().runRound();
+                    eachRound.run();
+                    monitor().runRound(PROBE_PATIENCE);
                 } else {
                     monitor().applyReports();
                 }
@@ -368,14 +378,18 @@ public final class DiskSet implements AutoCloseable {
     /** Releases the locks. */
     @Override
     public void close() {
+        boolean interrupted = Thread.interrupted(); // an abandoned start must still unlock
         stopWatching();
         for (Bay bay : found.keySet()) {
             try {
-                bay.close();
+                DiskCalls.await(bay.empty());
             } catch (IOException e) {
                 LOG.warn("failed to unlock {}: {}", bay.path(), e.toString());
             }
         }
         calls.close();
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -1,4 +1,4 @@
-package io.cyxcloud.cli.dev;
+package io.cyxcloud.server.machine.run;
 
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * The roles that run in this process. They stop in reverse order of kind; roles of the same kind
  * stop in parallel. Thread-safe.
  */
-final class LocalRoles implements AutoCloseable {
+public final class LocalRoles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalRoles.class);
 
     private static final int METRICS_PORT = 9_600;
@@ -25,6 +26,8 @@ final class LocalRoles implements AutoCloseable {
     private record Running(RoleKind kind, AutoCloseable role) {}
 
     private final Map<String, Running> running = new LinkedHashMap<>();
+    private final String process;
+    private final Consumer<String> onFailure;
     private final CyxConfig shared;
     private final StartupWatch startup;
     private @Nullable ProcessMonitor monitor;
@@ -33,16 +36,21 @@ final class LocalRoles implements AutoCloseable {
     /**
      * Creates an empty set of roles.
      *
+     * @param process the command that runs them, for the metrics
+     * @param onFailure receives the reason when a role stops unexpectedly, on any thread
      * @param shared configures the Kafka clients that the roles share; its certificate must have
      *     the permissions of them all
      */
-    LocalRoles(CyxConfig shared, StartupWatch startup) {
+    public LocalRoles(
+            String process, CyxConfig shared, StartupWatch startup, Consumer<String> onFailure) {
+        this.process = process;
+        this.onFailure = onFailure;
         this.startup = startup;
         this.shared = shared;
     }
 
     /** Registers roles that will be started. The process is not ready until they have started. */
-    synchronized void expect(List<String> names) {
+    public synchronized void expect(List<String> names) {
         if (!names.isEmpty()) {
             ProcessMonitor opened = monitor();
             names.forEach(opened.healthChecks()::expect);
@@ -50,7 +58,7 @@ final class LocalRoles implements AutoCloseable {
     }
 
     /** Starts a role and returns once it is running. */
-    void start(RoleSpec spec) throws Exception {
+    public void start(RoleSpec spec) throws Exception {
         CyxConfig config = spec.config().load();
         AutoCloseable role = spec.kind().start(config, context());
         synchronized (this) {
@@ -59,7 +67,7 @@ final class LocalRoles implements AutoCloseable {
     }
 
     /** Stops a running role. */
-    void stop(String name) throws Exception {
+    public void stop(String name) throws Exception {
         Running role;
         synchronized (this) {
             role = running.remove(name);
@@ -90,16 +98,17 @@ final class LocalRoles implements AutoCloseable {
         }
     }
 
-    private synchronized ProcessContext context() throws InterruptedException {
+    /** Returns the shared resources, waiting for the log on the first call. */
+    synchronized ProcessContext context() throws InterruptedException {
         if (context == null) {
-            context = ProcessContext.connect(shared, true, LOG::error, monitor(), startup);
+            context = ProcessContext.connect(shared, true, onFailure, monitor(), startup);
         }
         return context;
     }
 
     private synchronized ProcessMonitor monitor() {
         if (monitor == null) {
-            monitor = ProcessMonitor.serve(shared.metrics(), "dev", METRICS_PORT);
+            monitor = ProcessMonitor.serve(shared.metrics(), process, METRICS_PORT);
         }
         return monitor;
     }
@@ -114,7 +123,7 @@ final class LocalRoles implements AutoCloseable {
         return removed;
     }
 
-    private static void close(AutoCloseable role) {
+    static void close(AutoCloseable role) {
         try {
             role.close();
         } catch (Exception e) {

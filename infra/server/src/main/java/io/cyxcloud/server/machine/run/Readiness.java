@@ -1,20 +1,22 @@
-package io.cyxcloud.cli.dev;
+package io.cyxcloud.server.machine.run;
 
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.process.StartupWatch;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Waits until the cluster map has enough healthy nodes to write objects. */
-final class Readiness {
+public final class Readiness {
 
     private Readiness() {}
 
-    static void await(CyxConfig config, int nodesMin, StartupWatch startup)
+    /** Throws {@link OperatorException} if the number of healthy nodes stalls. */
+    public static void await(CyxConfig config, int nodesMin, StartupWatch startup)
             throws InterruptedException {
         AtomicReference<ClusterMap> map = new AtomicReference<>(ClusterMap.EMPTY);
         EventTail<ClusterMap> tail =

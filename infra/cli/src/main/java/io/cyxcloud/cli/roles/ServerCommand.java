@@ -1,0 +1,177 @@
+package io.cyxcloud.cli.roles;
+
+import io.cyxcloud.cli.options.ConfigOptions;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.run.Machine;
+import io.cyxcloud.server.machine.run.MachineOptions;
+import io.cyxcloud.server.machine.run.ServerEnvironment;
+import io.cyxcloud.server.process.ClassArchive;
+import io.cyxcloud.server.process.IdleMemory;
+import io.cyxcloud.server.process.LogSetup;
+import io.cyxcloud.server.process.ShutdownSignal;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Runs one machine of a cluster until it is stopped. */
+@Command(
+        name = "server",
+        description = "Run all roles on this machine, with one directory per disk.",
+        footer = {
+            "Empty directories start a new cluster, or join one with --join. To add a disk, restart"
+                    + " with one more directory. To replace one, mount an empty file system at its"
+                    + " path.",
+            "CYXCLOUD_ROOT_ACCESS_KEY and CYXCLOUD_ROOT_SECRET_KEY set the root credentials, and"
+                    + " CYXCLOUD_JOIN_TOKEN the token. With the suffix _FILE, each names a file.",
+            "Examples:",
+            "  cyxcloud server /mnt/d1 /mnt/d2 /mnt/d3 /mnt/d4",
+            "  cyxcloud server --join TOKEN /mnt/d1 /mnt/d2"
+        })
+public final class ServerCommand implements Callable<Integer> {
+    @Parameters(paramLabel = "DIR", arity = "1..*", description = "One directory on each disk.")
+    private List<Path> directories = new ArrayList<>();
+
+    @Option(names = "--port", paramLabel = "PORT", description = "S3 port. Default: 9000.")
+    private @Nullable String port;
+
+    @Option(
+            names = "--address",
+            paramLabel = "IP",
+            description = "Listen only on this address. Default: all addresses.")
+    private @Nullable String address;
+
+    @Option(
+            names = "--console-port",
+            paramLabel = "PORT",
+            description =
+                    "Port of the web console. Default: 9001 if the S3 port is 9000, otherwise one of"
+                            + " the internal ports.")
+    private @Nullable String consolePort;
+
+    @Option(
+            names = "--join",
+            paramLabel = "TOKEN",
+            description =
+                    "Join the cluster that printed this token with 'cyxcloud join-token'. @FILE"
+                            + " waits for a file with the token. Later starts ignore it.")
+    private @Nullable String join;
+
+    @Option(
+            names = "--peer",
+            paramLabel = "HOST[:PORT]",
+            description = "Another machine's new address, if all addresses have changed.")
+    private List<String> peers = new ArrayList<>();
+
+    @Option(
+            names = "--bucket",
+            paramLabel = "NAME",
+            description = "Create this bucket unless it exists. May be repeated.")
+    private List<String> buckets = new ArrayList<>();
+
+    @Option(
+            names = "--resume",
+            description =
+                    "Of two disks or two machines, declare the missing one lost for good and resume"
+                            + " service with this one.")
+    private boolean resume;
+
+    @Mixin private ConfigOptions config = new ConfigOptions();
+
+    @Override
+    public Integer call() throws Exception {
+        LogSetup.toConsole();
+        MachineOptions options =
+                new MachineOptions(
+                        settings(),
+                        directories,
+                        join == null ? ServerEnvironment.joinToken(System.getenv()) : join,
+                        resume,
+                        System.getenv());
+        ShutdownSignal stop = ShutdownSignal.install(false);
+        try (Machine machine = Machine.open(options, ServerCommand::print, stop::fail)) {
+            try {
+                run(machine, stop);
+            } finally {
+                stop.startupFinished();
+            }
+        } catch (Exception e) {
+            stop.startupFinished();
+            if (!stop.isRequested()) {
+                throw e;
+            }
+        }
+        String failure = stop.failure();
+        if (failure != null) {
+            throw new OperatorException(failure);
+        }
+        return 0;
+    }
+
+    private static void run(Machine machine, ShutdownSignal stop) throws Exception {
+        printBanner(machine);
+        machine.start();
+        machine.protection().forEach(line -> print("  " + line));
+        double seconds = ManagementFactory.getRuntimeMXBean().getUptime() / 1e3;
+        print(String.format(Locale.ROOT, "Ready in %.1f s.", seconds));
+        machine.startRemaining();
+        ClassArchive.onReady();
+        try (var _ = IdleMemory.start()) {
+            stop.await();
+        }
+        print("Stopping...");
+    }
+
+    private ConfigLoader settings() {
+        ConfigLoader loader = config.loader();
+        if (port != null) {
+            loader.set("gateway.port", port, "--port");
+        }
+        if (address != null) {
+            loader.set("server.address", address, "--address");
+        }
+        if (consolePort != null) {
+            loader.set("console.port", consolePort, "--console-port");
+        }
+        if (!peers.isEmpty()) {
+            loader.set("server.peers", String.join(",", peers), "--peer");
+        }
+        if (!buckets.isEmpty()) {
+            loader.set("server.buckets", String.join(",", buckets), "--bucket");
+        }
+        return loader;
+    }
+
+    private static void printBanner(Machine machine) {
+        int disks = machine.self().memberDisks().size();
+        print(
+                "CyxCloud: machine %s of cluster %s, %d %s"
+                        .formatted(
+                                machine.self().name(),
+                                machine.roster().shortId(),
+                                disks,
+                                disks == 1 ? "disk" : "disks"));
+        print("  endpoint    " + machine.endpoint());
+        print("  console     " + machine.consoleUrl());
+        machine.generatedCredentials()
+                .ifPresent(root -> {
+                    print("  access key  " + root.accessKey());
+                    print("  secret key  " + root.secret());
+                });
+        print("  credentials in " + machine.credentialsFile());
+        machine.diskProblems().forEach(problem -> print("Warning: " + problem));
+    }
+
+    private static void print(String line) {
+        System.out.println(line);
+        System.out.flush();
+    }
+}

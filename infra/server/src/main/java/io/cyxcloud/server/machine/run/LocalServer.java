@@ -1,0 +1,77 @@
+package io.cyxcloud.server.machine.run;
+
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.MachineIdentity;
+import io.cyxcloud.server.machine.core.Roster;
+import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.disk.RosterFile;
+import io.cyxcloud.server.machine.disk.RunDirectory;
+import io.cyxcloud.server.machine.disk.ServerInfo;
+import io.cyxcloud.server.machine.peer.StableNames;
+import io.cyxcloud.server.pki.CertificateAuthority;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** A server that runs on this machine, as the commands of the same user (or root) see it. */
+public record LocalServer(RunDirectory run, ServerInfo info) {
+    /**
+     * Returns the server that runs on this machine, if there is one.
+     *
+     * @throws OperatorException if there are several
+     */
+    public static Optional<LocalServer> only(Map<String, String> environment) {
+        List<LocalServer> servers = running(environment);
+        if (servers.size() > 1) {
+            throw new OperatorException(
+                    "several servers run on this machine. Choose one with "
+                            + servers.stream()
+                                    .map(server -> "--data " + server.info.directories().getFirst())
+                                    .collect(Collectors.joining(" or ")));
+        }
+        return servers.stream().findFirst();
+    }
+
+    /** Returns the running server that has a directory as a disk, even if that disk has failed. */
+    public static Optional<LocalServer> ofDisk(Map<String, String> environment, Path directory) {
+        String path = directory.toAbsolutePath().normalize().toString();
+        Optional<MachineIdentity> owner = Disk.in(directory).map(disk -> disk.label().machine());
+        return running(environment).stream()
+                .filter(server ->
+                        owner.map(server.info.machine()::equals)
+                                .orElseGet(() -> server.info.directories().contains(path)))
+                .findFirst();
+    }
+
+    /** Makes the cluster's host names resolvable, and sets the keys that the user has not set. */
+    public void configure(ConfigLoader loader, PeerRole role) {
+        Roster roster;
+        try {
+            StableNames.install(run);
+            roster = RosterFile.read(run.rosterFile());
+        } catch (IOException e) {
+            throw new OperatorException(
+                    "%s cannot be read: %s".formatted(run.rosterFile(), e.getMessage()), e);
+        }
+        TlsFiles certificate =
+                CertificateAuthority.files(
+                        run.pki(), new PeerIdentity(role, info.machine().name()));
+        MachinePlan.connection(roster, run).forEach(loader::setIfAbsent);
+        loader.setIfAbsent("tls.certificate", certificate.certificate().toString())
+                .setIfAbsent("tls.key", certificate.key().toString())
+                .setIfAbsent("tls.authority", certificate.authority().toString());
+    }
+
+    private static List<LocalServer> running(Map<String, String> environment) {
+        return RunDirectory.running(environment).stream()
+                .flatMap(run -> run.serverInfo().map(info -> new LocalServer(run, info)).stream())
+                .toList();
+    }
+}

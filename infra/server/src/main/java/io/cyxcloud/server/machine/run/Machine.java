@@ -1,0 +1,318 @@
+package io.cyxcloud.server.machine.run;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.placement.selection.core.Protection;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.CloseableStack;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.DiskEntry;
+import io.cyxcloud.server.machine.core.DiskState;
+import io.cyxcloud.server.machine.core.MachineEntry;
+import io.cyxcloud.server.machine.core.Roster;
+import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.disk.RunDirectory;
+import io.cyxcloud.server.machine.disk.ServerInfo;
+import io.cyxcloud.server.machine.log.LogReplicas;
+import io.cyxcloud.server.machine.peer.PeerService;
+import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.server.process.StartupWatch;
+import io.cyxcloud.server.roles.RoleKind;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One {@code cyxcloud server}: its disks, its log replicas and all roles in this process. Call
+ * {@link #open}, {@link #start} and {@link #close} on one thread; an interrupt abandons the first
+ * two.
+ */
+public final class Machine implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Machine.class);
+    private static final Duration CONSOLE_DELAY_MAX = Duration.ofSeconds(20);
+
+    /** Rounds of about a second for which the machine waits for one of its disks to return. */
+    private static final int DISKLESS_ROUNDS_MAX = 60;
+
+    private final MachineOptions options;
+    private final CyxConfig config;
+    private final MachineFiles files;
+    private final MachinePlan plan;
+    private final int consolePort;
+    private final Consumer<String> report;
+    private final Consumer<String> onFailure;
+    private final CloseableStack parts = new CloseableStack();
+    private final StartupWatch startup;
+    private volatile @Nullable MachineRoles roles;
+    private @Nullable ProcessContext context;
+    private int disklessRounds;
+
+    /**
+     * Validates and locks the disks, founds or joins a cluster if they are new, and formats them.
+     *
+     * @param report receives lines for the operator, from any thread
+     * @param onFailure receives the reason why the machine cannot go on, from any thread
+     * @throws OperatorException if a directory, a port or an option cannot be used
+     */
+    public static Machine open(
+            MachineOptions options, Consumer<String> report, Consumer<String> onFailure)
+            throws IOException {
+        CyxConfig config = options.settings().load();
+        StartupBuckets.requireValid(config.server().buckets());
+        var _ = ServerEnvironment.rootCredentials(options.environment());
+        if (config.gateway().port() == 0) {
+            throw new OperatorException("--port: expected 1 to 65535");
+        }
+        MachineFiles files = MachineFiles.open(options, config);
+        try {
+            return new Machine(options, config, files, report, onFailure);
+        } catch (RuntimeException e) {
+            files.close();
+            throw e;
+        }
+    }
+
+    private Machine(
+            MachineOptions options,
+            CyxConfig config,
+            MachineFiles files,
+            Consumer<String> report,
+            Consumer<String> onFailure) {
+        this.options = options;
+        this.config = config;
+        this.files = parts.add(files);
+        this.report = report;
+        this.onFailure = onFailure;
+        String host = MachineFiles.listenHost(config);
+        int s3Port = config.gateway().port();
+        PortChoice.requireFree(MachineFiles.gatewayHost(options, config), s3Port, "--port");
+        if (options.settings().isSet("console.port") && config.console().port() != 0) {
+            consolePort = config.console().port();
+            PortChoice.requireFree(host, consolePort, "--console-port");
+        } else {
+            consolePort =
+                    PortChoice.console(
+                            s3Port,
+                            files.roster().self().ports(),
+                            port -> PortChoice.isFree(host, port));
+        }
+        this.plan =
+                new MachinePlan(
+                        options.settings(),
+                        files.roster(),
+                        files.run(),
+                        files.shared()::certificate,
+                        host,
+                        consolePort);
+        this.startup = new StartupWatch(plan.waitMax(), report);
+    }
+
+    /** Starts everything, and returns once a PUT in the default storage class would succeed. */
+    public void start() throws IOException, InterruptedException {
+        if (options.resume()) {
+            Resume.apply(files, report);
+        }
+        connectToPeers();
+        CyxConfig shared = plan.shared().load();
+        LogReplicas replicas = startLog(shared);
+        LocalRoles process = parts.add(new LocalRoles("server", shared, startup, onFailure));
+        process.expect(List.of(RoleKind.GATEWAY.command()));
+        announce();
+        files.disks().watch(this::onRound);
+        startup.await(replicas::pending);
+        try (BrokerLink broker = new BrokerLink(shared.kafka(), startup)) {
+            var _ = broker.createTopics();
+        }
+        ProcessContext connected = process.context();
+        MachineRoles started =
+                parts.add(
+                        new MachineRoles(
+                                plan, files.disks(), files.roster(), connected, onFailure));
+        context = connected;
+        roles = started;
+        files.roster().listen(_ -> started.update());
+        files.disks().listen(started);
+        started.update();
+        startup.await(() -> retireNodes(connected));
+        started.awaitWritable(CONSOLE_DELAY_MAX);
+    }
+
+    /** Starts the roles that a PUT does not need. Does not wait. */
+    public void startRemaining() {
+        requireNonNull(roles).startRemaining();
+    }
+
+    /** Returns the configuration for tools, which has an operator's certificate. */
+    public ConfigLoader operatorConfig() throws IOException {
+        return plan.shared();
+    }
+
+    /** Starts only an empty log, into which a backup can be restored, and deletes the state. */
+    public void startEmptyLog() throws IOException, InterruptedException {
+        connectToPeers();
+        LogReplicas.createEmpty(files.disks(), files.roster());
+        for (Disk disk : files.disks().healthy()) {
+            StateDisk.discard(disk);
+        }
+        startup.await(startLog(plan.shared().load())::pending);
+    }
+
+    /** Returns the cluster's machines and disks. */
+    public Roster roster() {
+        return files.roster().current();
+    }
+
+    /** Returns this machine's entry in the roster. */
+    public MachineEntry self() {
+        return files.roster().self();
+    }
+
+    /** Returns the S3 endpoint's URL for other machines. */
+    public String endpoint() {
+        return url(scheme(), self().address(), config.gateway().port());
+    }
+
+    public String consoleUrl() {
+        return url("http", self().address(), consolePort);
+    }
+
+    /** Returns the root credentials if this start has generated them. */
+    public Optional<RootCredentials> generatedCredentials() {
+        return files.isFounded()
+                        && ServerEnvironment.rootCredentials(options.environment()).isEmpty()
+                ? Optional.of(RootCredentials.read(files.run().credentials()))
+                : Optional.empty();
+    }
+
+    /** Returns a disk's copy of the root credentials. */
+    public Path credentialsFile() {
+        return files.disks().healthy().getFirst().shared().resolve("credentials");
+    }
+
+    /** Describes the directories and known disks that are out of service, one per line. */
+    public List<String> diskProblems() {
+        List<String> problems = new ArrayList<>(files.disks().problems());
+        for (DiskEntry disk : self().memberDisks()) {
+            if (disk.state() == DiskState.FAILED
+                    && !files.disks().directories().contains(Path.of(disk.path()))) {
+                problems.add(
+                        "disk %s, last seen at %s, is not listed"
+                                .formatted(self().nameOf(disk), disk.path()));
+            }
+        }
+        return problems;
+    }
+
+    /** Describes the scheme, the capacity and what may fail. The machine must have started. */
+    public List<String> protection() {
+        return Protection.of(requireNonNull(context).cluster().map()).lines();
+    }
+
+    private void connectToPeers() throws IOException {
+        PeerService peers =
+                parts.add(
+                        PeerService.start(
+                                config.server(), files.roster(), files.shared(), onFailure));
+        Optional<RootCredentials> root = ServerEnvironment.rootCredentials(options.environment());
+        try {
+            if (root.isPresent()) {
+                peers.setRootCredentials(root.get());
+            }
+        } catch (OperatorException e) {
+            report.accept("Warning: the earlier root credentials stay valid: " + e.getMessage());
+        }
+    }
+
+    private LogReplicas startLog(CyxConfig shared) throws IOException {
+        return parts.add(
+                LogReplicas.start(
+                        shared,
+                        files.shared()
+                                .certificate(new PeerIdentity(PeerRole.BROKER, self().name())),
+                        files.disks(),
+                        files.roster(),
+                        config.server().address().isEmpty()
+                                ? ""
+                                : MachineFiles.listenHost(config)));
+    }
+
+    private Optional<String> retireNodes(ProcessContext connected) {
+        try {
+            parts.add(
+                    new NodeRetirements(
+                            files.roster(), connected.cluster(), connected.foregroundLog()));
+            return Optional.empty();
+        } catch (KafkaException | LogUnavailableException e) {
+            return Optional.of("the cluster map cannot be read");
+        }
+    }
+
+    /** Runs on the disks' monitor, about once a second. */
+    private void onRound() {
+        MachineRoles running = roles;
+        if (running != null) {
+            running.checkNodes();
+        }
+        disklessRounds = files.disks().healthy().isEmpty() ? disklessRounds + 1 : 0;
+        if (disklessRounds == DISKLESS_ROUNDS_MAX) {
+            onFailure.accept("no disk works: " + String.join("; ", files.disks().problems()));
+        }
+        // A logout or a cleaner of temporary files can delete the run directory.
+        if (!Files.exists(files.run().serverFile()) || !Files.exists(files.run().keyFile())) {
+            try {
+                var _ = RunDirectory.create(options.environment(), self().id());
+                files.shared().restoreRunDirectory();
+                files.roster().copyToRunDirectory();
+                announce();
+            } catch (IOException | OperatorException e) {
+                LOG.debug("cannot restore {}", files.run().root(), e);
+            }
+        }
+    }
+
+    /** Makes the server visible to local commands. */
+    private void announce() throws IOException {
+        String local = MachineFiles.localAddress(config);
+        String gatewayHost = MachineFiles.gatewayHost(options, config);
+        files.run()
+                .announce(
+                        ServerInfo.ofThisProcess(
+                                files.roster().identity(),
+                                local,
+                                url(
+                                        scheme(),
+                                        gatewayHost.equals("0.0.0.0") ? local : gatewayHost,
+                                        config.gateway().port()),
+                                files.disks().directories().stream().map(Path::toString).toList()));
+    }
+
+    private String scheme() {
+        return config.gateway().tlsCertificate().isEmpty() ? "http" : "https";
+    }
+
+    private static String url(String scheme, String host, int port) {
+        return "%s://%s:%d".formatted(scheme, host.contains(":") ? "[" + host + "]" : host, port);
+    }
+
+    /** Stops the roles and the log, and unlocks the disks. */
+    @Override
+    public void close() {
+        files.disks().stopWatching();
+        parts.close();
+    }
+}

@@ -1,0 +1,227 @@
+package io.cyxcloud.server.machine.run;
+
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.Retirement;
+import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.disk.DiskSet;
+import io.cyxcloud.server.machine.disk.RosterStore;
+import io.cyxcloud.server.roles.RoleKind;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+
+/**
+ * Runs the roles that a server's disks and roster call for: a node on each working disk, metadata
+ * and repair on one of them, and the roles that need no disk. Thread-safe.
+ *
+ * <p>Metadata and the nodes start together. The gateway follows once its writes can use every local
+ * disk. The other roles start after {@link #awaitWritable}, because a PUT does not need them.
+ */
+final class MachineRoles implements DiskSet.Listener, AutoCloseable {
+    private static final Duration STOP_STAGE_TIMEOUT = Duration.ofSeconds(7);
+
+    private final MachinePlan plan;
+    private final DiskSet disks;
+    private final RosterStore roster;
+    private final ProcessContext context;
+    private final Consumer<String> onFailure;
+    private final StateDisk stateDisk;
+    private final Map<Integer, RoleKeeper> nodes = new TreeMap<>();
+    private final Map<RoleKind, RoleKeeper> others = new LinkedHashMap<>();
+    private boolean closed;
+    private boolean startsAll;
+
+    /** Starts nothing before {@link #update}. */
+    MachineRoles(
+            MachinePlan plan,
+            DiskSet disks,
+            RosterStore roster,
+            ProcessContext context,
+            Consumer<String> onFailure) {
+        this.plan = plan;
+        this.disks = disks;
+        this.roster = roster;
+        this.context = context;
+        this.onFailure = onFailure;
+        this.stateDisk = new StateDisk(disks.healthy());
+        context.expectLocalMetadata();
+        context.healthChecks().expect(RoleKind.GATEWAY.command());
+    }
+
+    /** Starts and stops roles after a change of the disks or the roster. Does not wait. */
+    synchronized void update() {
+        if (closed) {
+            return;
+        }
+        List<Disk> healthy = disks.healthy();
+        Optional<Disk> state = stateDisk.choose(healthy);
+        int standbys = plan.standbys();
+        keeper(RoleKind.PLACEMENT)
+                .want(
+                        state.map(disk ->
+                                        wanted(
+                                                RoleKind.PLACEMENT,
+                                                List.of(disk, standbys),
+                                                () -> plan.placement(disk, standbys)))
+                                .orElse(null));
+        nodes.forEach((number, node) -> {
+            if (healthy.stream().noneMatch(disk -> disk.number() == number)) {
+                node.want(null);
+            }
+        });
+        for (Disk disk : healthy) {
+            nodes.computeIfAbsent(disk.number(), _ -> new RoleKeeper(disk.name().toString()))
+                    .want(
+                            new RoleKeeper.Wanted(
+                                    disk,
+                                    () -> startNode(disk),
+                                    e -> disks.reportFailure(disk, "its node cannot start: " + e)));
+        }
+        keeper(RoleKind.GATEWAY).want(wanted(RoleKind.GATEWAY, "", this::awaitGatewayTurn));
+        if (startsAll) {
+            keeper(RoleKind.REPAIR)
+                    .want(
+                            state.map(disk ->
+                                            wanted(RoleKind.REPAIR, disk, () -> plan.repair(disk)))
+                                    .orElse(null));
+            plan.optionalRoles()
+                    .forEach((kind, role) ->
+                            keeper(kind).want(wanted(kind, "", () -> plan.diskless(role))));
+        }
+    }
+
+    @Override
+    public synchronized void added(Disk disk) {
+        stateDisk.discardUnused(disk);
+        update();
+    }
+
+    @Override
+    public void failed(Disk disk, String reason) {
+        update();
+    }
+
+    /** Reports the disks whose nodes have failed. Does not block. */
+    synchronized void checkNodes() {
+        for (Disk disk : disks.healthy()) {
+            if (isNodeRunning(disk)) {
+                context.healthChecks()
+                        .problemNow(disk.name().toString())
+                        .ifPresent(reason -> disks.reportFailure(disk, reason));
+            }
+        }
+    }
+
+    /**
+     * Waits until a PUT in the default storage class would succeed. The remaining roles start then,
+     * or after a while, so that the console can show why a cluster is not writable.
+     */
+    void awaitWritable(Duration patience) throws InterruptedException {
+        long startNs = System.nanoTime();
+        context.startup()
+                .await(() -> {
+                    if (System.nanoTime() - startNs > patience.toNanos()) {
+                        startRemaining();
+                    }
+                    return context.healthChecks()
+                            .problem(RoleKind.GATEWAY.command())
+                            .map(problem -> "the gateway is not ready: " + problem);
+                });
+    }
+
+    /** Starts the roles that a PUT does not need. */
+    synchronized void startRemaining() {
+        if (!startsAll) {
+            startsAll = true;
+            update();
+        }
+    }
+
+    private AutoCloseable startNode(Disk disk) throws Exception {
+        NodeId id = disk.name().node();
+        // The two nodes change places in one step, so that the scheme stays the same.
+        context.startup()
+                .await(() ->
+                        Retirement.pending(roster.current(), context.cluster().map()).stream()
+                                .filter(retirement -> id.equals(retirement.successor()))
+                                .findFirst()
+                                .map(old -> "%s is replacing %s".formatted(id, old.node())));
+        AutoCloseable node = RoleKind.NODE.start(plan.node(disk), context);
+        return () -> {
+            node.close();
+            context.healthChecks().remove(id.value());
+        };
+    }
+
+    /** The scheme follows the cluster map, so earlier objects would get less redundancy. */
+    private CyxConfig awaitGatewayTurn() throws IOException, InterruptedException {
+        CyxConfig config = plan.diskless(PeerRole.GATEWAY);
+        context.startup()
+                .await(() ->
+                        disks.healthy().stream()
+                                .filter(disk ->
+                                        !isNodeRunning(disk)
+                                                || context.cluster()
+                                                        .map()
+                                                        .node(disk.name().node())
+                                                        .isEmpty())
+                                .findFirst()
+                                .map(disk -> "disk " + disk + " is not in service yet"));
+        context.startup().await(() -> StartupBuckets.create(config, context.metadata(config)));
+        return config;
+    }
+
+    private synchronized boolean isNodeRunning(Disk disk) {
+        RoleKeeper node = nodes.get(disk.number());
+        return node != null && node.isRunning();
+    }
+
+    private RoleKeeper.Wanted wanted(RoleKind kind, Object key, Callable<CyxConfig> config) {
+        return new RoleKeeper.Wanted(
+                key,
+                () -> kind.start(config.call(), context),
+                e ->
+                        onFailure.accept(
+                                "the %s role cannot start: %s"
+                                        .formatted(
+                                                kind.command(),
+                                                e instanceof OperatorException
+                                                        ? e.getMessage()
+                                                        : e)));
+    }
+
+    private RoleKeeper keeper(RoleKind kind) {
+        return others.computeIfAbsent(kind, _ -> new RoleKeeper(kind.command()));
+    }
+
+    /** Stops the roles that use metadata and nodes, and then those. */
+    @Override
+    public void close() {
+        List<RoleKeeper> users;
+        List<RoleKeeper> stores;
+        synchronized (this) {
+            closed = true;
+            stores = new ArrayList<>(nodes.values());
+            stores.add(keeper(RoleKind.PLACEMENT));
+            users = others.values().stream().filter(role -> !stores.contains(role)).toList();
+        }
+        for (List<RoleKeeper> stage : List.of(users, stores)) {
+            stage.forEach(role -> role.want(null));
+            long endNs = System.nanoTime() + STOP_STAGE_TIMEOUT.toNanos();
+            for (RoleKeeper role : stage) {
+                role.awaitSettled(Duration.ofNanos(endNs - System.nanoTime()));
+            }
+        }
+    }
+}

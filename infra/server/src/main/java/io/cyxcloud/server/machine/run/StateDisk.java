@@ -1,0 +1,64 @@
+package io.cyxcloud.server.machine.run;
+
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.process.DirectoryTree;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Chooses the disk that holds a machine's state stores. For one thread at a time. */
+final class StateDisk {
+    private static final Logger LOG = LoggerFactory.getLogger(StateDisk.class);
+
+    private @Nullable Disk current;
+
+    /** Continues with the disk on which state was last created. */
+    StateDisk(List<Disk> healthy) {
+        current =
+                healthy.stream()
+                        .filter(disk -> Files.isDirectory(disk.state()))
+                        .max(Comparator.comparingLong(disk -> disk.state().toFile().lastModified()))
+                        .orElse(null);
+        healthy.forEach(this::discardUnused);
+    }
+
+    /**
+     * Keeps the current disk while it works. Otherwise takes the last one, which is the least
+     * likely to have a log replica.
+     */
+    Optional<Disk> choose(List<Disk> healthy) {
+        if (!healthy.isEmpty() && (current == null || !healthy.contains(current))) {
+            current = healthy.getLast();
+        }
+        return healthy.isEmpty() ? Optional.empty() : Optional.ofNullable(current);
+    }
+
+    /** Deletes the outdated state of a disk that has returned, which no purge would reach. */
+    void discardUnused(Disk disk) {
+        if (!disk.equals(current)) {
+            try {
+                discard(disk);
+            } catch (IOException | UncheckedIOException e) {
+                LOG.warn("failed to delete {}: {}", disk.state(), e.toString());
+            }
+        }
+    }
+
+    /** Deletes a disk's state so that a crash leaves all of it or none. */
+    static void discard(Disk disk) throws IOException {
+        Path doomed = disk.state().resolveSibling(disk.name() + ".deleted");
+        DirectoryTree.delete(doomed);
+        if (Files.exists(disk.state())) {
+            DurableFiles.move(disk.state(), doomed);
+            DirectoryTree.delete(doomed);
+        }
+    }
+}

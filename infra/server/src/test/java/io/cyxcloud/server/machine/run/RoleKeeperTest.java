@@ -1,0 +1,63 @@
+package io.cyxcloud.server.machine.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class RoleKeeperTest {
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    private final RoleKeeper keeper = new RoleKeeper("role", Duration.ZERO);
+
+    private RoleKeeper.Wanted wanted(String key, Callable<?> work) {
+        return new RoleKeeper.Wanted(
+                key,
+                () -> {
+                    events.add("start " + key);
+                    var _ = work.call();
+                    return () -> events.add("stop " + key);
+                },
+                e -> events.add("failed " + key));
+    }
+
+    @Test
+    void aRoleRestartsOnlyWhenItsKeyChanges() {
+        for (String key : List.of("a", "a", "b")) {
+            keeper.want(wanted(key, () -> key));
+            keeper.awaitSettled(Duration.ofMinutes(1));
+            assertThat(keeper.isRunning()).isTrue();
+        }
+        keeper.want(null);
+        keeper.awaitSettled(Duration.ofMinutes(1));
+        assertThat(events).containsExactly("start a", "stop a", "start b", "stop b");
+    }
+
+    @Test
+    void aStartThatIsNoLongerWantedIsInterruptedAndIsNoFailure() throws InterruptedException {
+        keeper.want(wanted("a", new LinkedBlockingQueue<>()::take));
+        assertThat(events.take()).isEqualTo("start a");
+        keeper.want(wanted("b", () -> "b"));
+        assertThat(events.take()).isEqualTo("start b");
+    }
+
+    @Test
+    void repeatedFailuresAreReportedOnce() throws InterruptedException {
+        keeper.want(
+                wanted(
+                        "a",
+                        () -> {
+                            throw new IOException("broken");
+                        }));
+        for (String event : List.of("start a", "start a", "start a", "failed a")) {
+            assertThat(events.take()).isEqualTo(event);
+        }
+        assertThat(keeper.isRunning()).isFalse();
+    }
+}
