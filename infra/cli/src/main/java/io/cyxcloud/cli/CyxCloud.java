@@ -13,6 +13,8 @@ import io.cyxcloud.cli.log.LogCommand;
 import io.cyxcloud.cli.log.QuarantineCommand;
 import io.cyxcloud.cli.log.ReplayCommand;
 import io.cyxcloud.cli.log.StateCommand;
+import io.cyxcloud.cli.nodes.JoinTokenCommand;
+import io.cyxcloud.cli.nodes.MachineCommand;
 import io.cyxcloud.cli.nodes.NodeCommand;
 import io.cyxcloud.cli.nodes.RebalanceCommand;
 import io.cyxcloud.cli.nodes.StoreCommand;
@@ -84,6 +86,8 @@ public final class CyxCloud {
                     PlacementCommand.class,
                     RepairCommand.class,
                     RebalanceCommand.class,
+                    JoinTokenCommand.class,
+                    MachineCommand.class,
                     GatewayCommand.class,
                     ConsoleCommand.class,
                     ProjectionCommand.class,

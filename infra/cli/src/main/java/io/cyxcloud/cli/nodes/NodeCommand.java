@@ -20,6 +20,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -197,29 +198,31 @@ public final class NodeCommand implements Callable<Integer> {
                             .formatted(node, node));
             return 0;
         }
+        return switch (followDrain(kafka, node, this::print)) {
+            case OFFLINE -> {
+                print("%s is offline: %s\n".formatted(node, nextStep));
+                yield 0;
+            }
+            case CANCELLED -> {
+                print("%s is no longer draining: the drain was cancelled\n".formatted(node));
+                yield FAILED;
+            }
+            case IN_PROGRESS -> FAILED;
+        };
+    }
+
+    /** Prints the progress of a drain, one line per change, until it ends. */
+    static DrainWatch.Result followDrain(CyxConfig.Kafka kafka, NodeId node, Consumer<String> out)
+            throws InterruptedException {
         try (DrainWatch watch = watch(kafka, node)) {
-            DrainWatch.Result end =
-                    watch.follow(
-                            false,
-                            WATCH_TIMEOUT,
-                            (progress, now) ->
-                                    print(
-                                            "%s %s: %s\n"
-                                                    .formatted(
-                                                            node,
-                                                            NodeReport.state(now),
-                                                            progress.line())));
-            return switch (end) {
-                case OFFLINE -> {
-                    print("%s is offline: %s\n".formatted(node, nextStep));
-                    yield 0;
-                }
-                case CANCELLED -> {
-                    print("%s is no longer draining: the drain was cancelled\n".formatted(node));
-                    yield FAILED;
-                }
-                case IN_PROGRESS -> FAILED;
-            };
+            return watch.follow(
+                    false,
+                    WATCH_TIMEOUT,
+                    (progress, now) ->
+                            out.accept(
+                                    "%s %s: %s\n"
+                                            .formatted(
+                                                    node, NodeReport.state(now), progress.line())));
         }
     }
 

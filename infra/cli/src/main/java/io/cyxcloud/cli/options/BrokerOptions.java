@@ -37,6 +37,13 @@ public final class BrokerOptions {
 
     @Mixin private ConfigOptions config = new ConfigOptions();
 
+    /** Returns the options of a command line that has at most {@code --data}. */
+    static BrokerOptions of(@Nullable Path data) {
+        BrokerOptions options = new BrokerOptions();
+        options.data = data;
+        return options;
+    }
+
     /**
      * Waits a few seconds for a broker that has the topics, and returns the Kafka configuration.
      *

@@ -1,13 +1,16 @@
 package io.cyxcloud.cli.setup;
 
 import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.server.access.ClusterTls;
 import io.cyxcloud.server.access.LogPermissions;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.pki.CertificateAuthority;
+import io.cyxcloud.server.machine.core.DiskEntry;
+import io.cyxcloud.server.machine.core.MachineEntry;
+import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.pki.PemFiles;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
@@ -15,7 +18,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +61,11 @@ final class AnalystCommand implements Callable<Integer> {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "CA directory (default: pki in --data).")
+            description = "CA directory (default: the local server's CA, or pki in --data).")
     private @Nullable Path dir;
+
+    @Option(names = "--to", paramLabel = "DIR", description = PkiCommand.OUTPUT)
+    private @Nullable Path output;
 
     @Mixin private BrokerOptions broker = new BrokerOptions();
 
@@ -72,9 +78,15 @@ final class AnalystCommand implements Callable<Integer> {
                     "kafka.properties sets security.protocol, so the brokers do not use this CA:"
                             + " get credentials from the administrator of that Kafka");
         }
-        Path pki = (dir == null ? broker.data().resolve("pki") : dir).toAbsolutePath().normalize();
-        TlsFiles files =
-                CertificateAuthority.open(pki, Clock.systemUTC()).issue(analyst, List.of());
+        AuthorityAccess authority =
+                dir == null
+                        ? AuthorityAccess.of(broker.server(), absolute(broker.data()))
+                        : AuthorityAccess.in(absolute(dir));
+        String bootstrap =
+                authority.server().isPresent()
+                        ? externalListeners(ServerOptions.admin(authority.server()).roster())
+                        : kafka.bootstrapServers();
+        TlsFiles files = authority.issue(analyst, List.of(), output);
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
                 """
@@ -85,12 +97,31 @@ final class AnalystCommand implements Callable<Integer> {
                 security.protocol=SSL
                 ssl.endpoint.identification.algorithm=https
                 """,
-                analyst,
-                kafka.bootstrapServers(),
-                TopicPrefix.add(LogPermissions.ANALYST_GROUP + name));
+                analyst, bootstrap, TopicPrefix.add(LogPermissions.ANALYST_GROUP + name));
         out.print(format == Format.KCAT ? librdkafka(files) : java(files));
         out.flush();
         return 0;
+    }
+
+    private static Path absolute(Path path) {
+        return path.toAbsolutePath().normalize();
+    }
+
+    /** Only the cluster's own processes can resolve the names of the internal listeners. */
+    private static String externalListeners(Roster roster) {
+        List<String> listeners = new ArrayList<>();
+        for (MachineEntry machine : roster.members()) {
+            String host =
+                    machine.address().contains(":")
+                            ? "[" + machine.address() + "]"
+                            : machine.address();
+            for (DiskEntry disk : machine.memberDisks()) {
+                if (disk.logSlot() != DiskEntry.NO_LOG_SLOT) {
+                    listeners.add(host + ":" + machine.ports().logExternal(disk.logSlot()));
+                }
+            }
+        }
+        return String.join(",", listeners);
     }
 
     private static String librdkafka(TlsFiles files) {

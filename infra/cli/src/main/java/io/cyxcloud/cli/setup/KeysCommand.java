@@ -1,6 +1,8 @@
 package io.cyxcloud.cli.setup;
 
+import io.cyxcloud.cli.dev.DevDirectory;
 import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyFile;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -38,9 +41,11 @@ public final class KeysCommand {
         @Option(
                 names = "--key-file",
                 paramLabel = "FILE",
-                defaultValue = "data/keys/master.key",
-                description = "Master key file (default: ${DEFAULT-VALUE}).")
-        private Path file = Path.of("");
+                description =
+                        "Master key file (default: the local server's, or data/keys/master.key).")
+        private @Nullable Path file;
+
+        @Mixin private ServerOptions server = new ServerOptions();
 
         @Option(
                 names = "--current",
@@ -59,8 +64,24 @@ public final class KeysCommand {
             }
         }
 
+        private KeyAccess access() {
+            return file == null
+                    ? KeyAccess.of(server.find(), DevDirectory.keyFile(server.data()))
+                    : new KeyAccess(file, Optional.empty());
+        }
+
+        private KeySet read() throws IOException {
+            return open(currentPassphrase -> KeyFile.read(access().file(), currentPassphrase));
+        }
+
         private void change(UnaryOperator<KeySet> change) throws IOException {
-            var _ = open(currentPassphrase -> KeyFile.change(file, currentPassphrase, change));
+            var _ =
+                    open(currentPassphrase ->
+                            access().change(
+                                            false,
+                                            path ->
+                                                    KeyFile.change(
+                                                            path, currentPassphrase, change)));
         }
     }
 
@@ -73,7 +94,7 @@ public final class KeysCommand {
             @Mixin KeyOption key,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws IOException {
-        KeySet keys = key.open(currentPassphrase -> KeyFile.read(key.file, currentPassphrase));
+        KeySet keys = key.read();
         if (json) {
             System.out.print(EventJson.lines(keys.summaries()));
             return 0;
@@ -114,7 +135,7 @@ public final class KeysCommand {
                             description =
                                     "Delay before the new version is used, such as 1h. Distribute"
                                             + " the file to every gateway and metadata instance"
-                                            + " within this time.")
+                                            + " within this time; servers do that themselves.")
                     String after,
             @Parameters(
                             paramLabel = "NAME",
@@ -124,9 +145,14 @@ public final class KeysCommand {
                                     "Key name (default: ${DEFAULT-VALUE}, the cluster's default"
                                             + " key).")
                     String name)
-            throws IOException {
-        Instant from = Instant.now().plus(delay(after));
+            throws IOException, InterruptedException {
+        Duration shortest = key.access().activationDelay();
+        boolean isImmediate = delay(after).compareTo(shortest) <= 0;
+        Instant from = Instant.now().plus(isImmediate ? shortest : delay(after));
         key.change(keys -> keys.rotate(name, from.toEpochMilli()));
+        if (isImmediate) {
+            Thread.sleep(Duration.between(Instant.now(), from));
+        }
         System.out.println("rotated " + name + "; the new version is used from " + from);
         return 0;
     }
@@ -139,7 +165,7 @@ public final class KeysCommand {
             @Mixin BrokerOptions broker,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws IOException, InterruptedException {
-        try (RetiredKeys keys = new RetiredKeys(broker.awaitCluster("keys"))) {
+        try (RetiredKeys keys = new RetiredKeys(broker)) {
             keys.printNeeds(json);
         }
         return 0;
@@ -154,7 +180,7 @@ public final class KeysCommand {
                 CLUSTER_KEY_FILE
             })
     int rewrap(@Mixin BrokerOptions broker) throws IOException, InterruptedException {
-        try (RetiredKeys keys = new RetiredKeys(broker.awaitCluster("keys"))) {
+        try (RetiredKeys keys = new RetiredKeys(broker)) {
             return keys.rewrap() ? 0 : 1;
         }
     }
@@ -175,7 +201,7 @@ public final class KeysCommand {
                             description = "Version ids, as 'keys uses' prints them.")
                     List<String> ids)
             throws IOException, InterruptedException {
-        try (RetiredKeys keys = new RetiredKeys(broker.awaitCluster("keys"))) {
+        try (RetiredKeys keys = new RetiredKeys(broker)) {
             keys.destroy(ids, yes);
         }
         return 0;
@@ -228,13 +254,20 @@ public final class KeysCommand {
         var _ =
                 key.open(currentPassphrase -> {
                     try (Passphrase newPassphrase = Passphrase.read(next)) {
-                        KeyFile.lock(key.file, currentPassphrase, newPassphrase);
-                        return next;
+                        return key.access()
+                                .change(
+                                        false,
+                                        path -> {
+                                            KeyFile.lock(path, currentPassphrase, newPassphrase);
+                                            return next;
+                                        });
                     }
                 });
         System.out.println(
-                "locked %s; gateways and metadata instances need ingest.keyPassphrase: %s"
-                        .formatted(key.file, next));
+                (key.access().server().isPresent()
+                                ? "locked %s; restart every server with ingest.keyPassphrase: %s"
+                                : "locked %s; gateways and metadata instances need ingest.keyPassphrase: %s")
+                        .formatted(key.access().name(), next));
         return 0;
     }
 
@@ -303,10 +336,15 @@ public final class KeysCommand {
                         throw new OperatorException(
                                 "specify the passphrase file with --current FILE");
                     }
-                    KeyFile.unlock(key.file, currentPassphrase);
-                    return currentPassphrase;
+                    return key.access()
+                            .change(
+                                    false,
+                                    path -> {
+                                        KeyFile.unlock(path, currentPassphrase);
+                                        return path;
+                                    });
                 });
-        System.out.println("unlocked " + key.file);
+        System.out.println("unlocked " + key.access().name());
         return 0;
     }
 
@@ -339,7 +377,9 @@ public final class KeysCommand {
                 key.open(currentPassphrase -> {
                     List<String> lines =
                             KeyShares.split(
-                                    KeyFile.read(key.file, currentPassphrase), shares, threshold);
+                                    KeyFile.read(key.access().file(), currentPassphrase),
+                                    shares,
+                                    threshold);
                     DurableFiles.createDirectories(directory);
                     List<Path> files = new ArrayList<>();
                     for (String line : lines) {

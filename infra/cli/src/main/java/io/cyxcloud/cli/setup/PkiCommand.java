@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.setup;
 
+import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
@@ -31,6 +32,9 @@ import picocli.CommandLine.Spec;
         subcommands = AnalystCommand.class)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class PkiCommand {
+    static final String OUTPUT =
+            "Output directory (default: the CA directory; for a server's CA, the working directory).";
+
     @Spec CommandSpec spec;
 
     /** Options that select the certificate authority. */
@@ -38,12 +42,15 @@ public final class PkiCommand {
         @Option(
                 names = "--dir",
                 paramLabel = "DIR",
-                defaultValue = "data/pki",
-                description = "CA directory (default: ${DEFAULT-VALUE}).")
-        Path dir;
+                description = "CA directory (default: the local server's CA, or data/pki).")
+        @Nullable Path dir;
 
-        CertificateAuthority open() throws IOException {
-            return CertificateAuthority.open(dir, Clock.systemUTC());
+        @Mixin ServerOptions server = new ServerOptions();
+
+        AuthorityAccess access() {
+            return dir == null
+                    ? AuthorityAccess.of(server.find(), server.data())
+                    : AuthorityAccess.in(dir);
         }
     }
 
@@ -68,13 +75,12 @@ public final class PkiCommand {
 
     @Command(name = "init", description = "Create a certificate authority.")
     int init(@Mixin AuthorityOptions authority) throws IOException {
-        CertificateAuthority.create(authority.dir, Clock.systemUTC());
+        Path directory =
+                authority.dir == null ? authority.server.data().resolve("pki") : authority.dir;
+        CertificateAuthority.create(directory, Clock.systemUTC());
         out().println(
-                        "created a CA in "
-                                + authority.dir
-                                + "; store "
-                                + authority.dir.resolve("ca.key")
-                                + " safely");
+                        "created a CA in %s; store %s safely"
+                                .formatted(directory, directory.resolve("ca.key")));
         return 0;
     }
 
@@ -86,10 +92,11 @@ public final class PkiCommand {
                             names = "--host",
                             paramLabel = "HOST",
                             description = "DNS name or IP address of the process. May be repeated.")
-                    @Nullable List<String> hosts)
+                    @Nullable List<String> hosts,
+            @Option(names = "--to", paramLabel = "DIR", description = OUTPUT) @Nullable Path output)
             throws IOException {
         List<String> hostNames = hosts == null ? new ArrayList<>() : hosts;
-        TlsFiles files = authority.open().issue(holder.identity(), hostNames);
+        TlsFiles files = authority.access().issue(holder.identity(), hostNames, output);
         out().println("issued " + files.certificate() + " and " + files.key());
         return 0;
     }
@@ -117,7 +124,12 @@ public final class PkiCommand {
                                             + " many days (default: ${DEFAULT-VALUE}).")
                     int withinDays)
             throws IOException {
-        CertificateAuthority opened = authority.open();
+        AuthorityAccess access = authority.access();
+        if (access.server().isPresent()) {
+            throw new OperatorException(
+                    "servers renew their own certificates; for others, run 'cyxcloud pki issue' again");
+        }
+        CertificateAuthority opened = access.open();
         List<PeerIdentity> holders;
         if (role != null && name != null) {
             holders = List.of(identityOf(role, name));
@@ -127,7 +139,7 @@ public final class PkiCommand {
             throw new OperatorException("--role and --name must be used together");
         }
         for (PeerIdentity holder : holders) {
-            out().println("renewed " + opened.renew(holder).certificate());
+            out().println("renewed " + access.change(ca -> ca.renew(holder)).certificate());
         }
         if (holders.isEmpty()) {
             out().println("no certificate expires within " + withinDays + " days");
@@ -154,11 +166,14 @@ public final class PkiCommand {
                             + " existing ones.")
     int revoke(@Mixin AuthorityOptions authority, @Mixin IdentityOptions holder)
             throws IOException {
-        int count = authority.open().revoke(holder.identity());
-        out().println(
-                        "revoked %d of %s; copy %s to every machine, next to ca.crt"
-                                .formatted(
-                                        count, holder.identity(), authority.dir.resolve("ca.crl")));
+        AuthorityAccess access = authority.access();
+        int count = access.change(ca -> ca.revoke(holder.identity()));
+        String next =
+                access.server().isPresent()
+                        ? ""
+                        : "; copy %s to every machine, next to ca.crt"
+                                .formatted(access.directory().resolve("ca.crl"));
+        out().println("revoked %d of %s%s".formatted(count, holder.identity(), next));
         return 0;
     }
 
@@ -171,7 +186,9 @@ public final class PkiCommand {
             throws IOException {
         Instant now = Instant.now();
         List<CertificateRow> rows =
-                authority.open().issued().stream().map(one -> CertificateRow.of(one, now)).toList();
+                authority.access().open().issued().stream()
+                        .map(one -> CertificateRow.of(one, now))
+                        .toList();
         if (json) {
             out().print(EventJson.lines(rows));
         } else {

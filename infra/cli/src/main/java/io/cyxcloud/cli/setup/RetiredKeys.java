@@ -1,8 +1,10 @@
 package io.cyxcloud.cli.setup;
 
+import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyFile;
+import io.cyxcloud.ingest.keys.KeySet;
 import io.cyxcloud.ingest.keys.KeySet.RetiredVersion;
 import io.cyxcloud.ingest.keys.Passphrase;
 import io.cyxcloud.placement.api.Metadata;
@@ -41,11 +43,17 @@ final class RetiredKeys implements AutoCloseable {
     }
 
     private final CyxConfig config;
+    private final KeyAccess keyFile;
     private final List<RetiredVersion> retired;
     private final ProcessContext context;
 
-    RetiredKeys(CyxConfig config) throws IOException, InterruptedException {
-        this.config = config;
+    RetiredKeys(BrokerOptions broker) throws IOException, InterruptedException {
+        this.config = broker.awaitCluster("keys");
+        Path file = config.ingest().keyFile();
+        this.keyFile =
+                new KeyAccess(
+                        file,
+                        broker.server().filter(server -> server.run().keyFile().equals(file)));
         this.retired = withKeyFile(config, KeyFile::read).retired(System.currentTimeMillis());
         this.context = ProcessContext.connect(config, false, _ -> {});
     }
@@ -112,6 +120,8 @@ final class RetiredKeys implements AutoCloseable {
      */
     void destroy(List<String> ids, boolean confirmed) throws IOException, InterruptedException {
         List<RetiredVersion> versions = ids.stream().distinct().map(this::destroyable).toList();
+        // A machine that is down could return with an old key file, and write with these versions.
+        keyFile.requireEverywhere();
         requireUnneeded(versions);
         long untilMs = versions.stream().mapToLong(RetiredVersion::untilMs).max().orElseThrow();
         String prompt =
@@ -132,25 +142,25 @@ final class RetiredKeys implements AutoCloseable {
         var _ =
                 withKeyFile(
                         config,
-                        (file, passphrase) ->
-                                KeyFile.change(
-                                        file,
-                                        passphrase,
-                                        before -> {
-                                            var keys = before;
-                                            for (RetiredVersion version : versions) {
-                                                keys =
-                                                        keys.destroy(
-                                                                version.id(),
-                                                                System.currentTimeMillis());
-                                            }
-                                            return keys;
-                                        }));
+                        (_, passphrase) ->
+                                keyFile.change(
+                                        true,
+                                        file ->
+                                                KeyFile.change(
+                                                        file,
+                                                        passphrase,
+                                                        keys -> without(keys, versions))));
         versions.forEach(one -> System.out.println("destroyed " + one.id() + " of " + one.name()));
         System.out.println(
-                "Replace every other copy of "
-                        + config.ingest().keyFile()
-                        + ", and the escrow shares.");
+                "Replace every other copy of " + keyFile.name() + ", and the escrow shares.");
+    }
+
+    private static KeySet without(KeySet before, List<RetiredVersion> versions) {
+        KeySet keys = before;
+        for (RetiredVersion version : versions) {
+            keys = keys.destroy(version.id(), System.currentTimeMillis());
+        }
+        return keys;
     }
 
     @Override

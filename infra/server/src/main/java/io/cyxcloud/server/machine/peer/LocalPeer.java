@@ -1,6 +1,7 @@
 package io.cyxcloud.server.machine.peer;
 
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.MachineState;
 import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.disk.RosterStore;
@@ -12,6 +13,7 @@ import io.cyxcloud.server.machine.peer.core.Ledger;
 import io.cyxcloud.server.machine.peer.core.Revision;
 import io.cyxcloud.server.machine.peer.core.SharedState;
 import java.io.IOException;
+import java.util.function.UnaryOperator;
 
 /** This machine's side of exchanges and votes. Blocking and thread-safe. */
 final class LocalPeer {
@@ -43,7 +45,7 @@ final class LocalPeer {
     }
 
     /** Stores another machine's knowledge, and returns the combined knowledge. */
-    Gossip merge(Gossip other) throws IOException {
+    synchronized Gossip merge(Gossip other) throws IOException {
         requireOpen();
         var _ = roster.update(own -> other.committed().state().addTo(own.merge(other.roster())));
         var _ = files.update(ledger -> ledger.learn(other.committed()));
@@ -51,7 +53,7 @@ final class LocalPeer {
     }
 
     /** Votes, and returns once the vote is durable. */
-    Vote vote(VoteRequest request) throws IOException {
+    synchronized Vote vote(VoteRequest request) throws IOException {
         var _ = merge(request.gossip());
         SharedState proposal = request.proposal();
         Ledger voted =
@@ -87,12 +89,21 @@ final class LocalPeer {
     }
 
     void markRemoved() throws IOException {
-        requireOpen();
-        roster.updateSelf(self -> self.withState(MachineState.REMOVED));
+        updateSelf(self -> self.withState(MachineState.REMOVED));
     }
 
-    /** Makes later changes fail, because the disks are about to be unlocked. */
-    void close() {
+    synchronized void updateSelf(UnaryOperator<MachineEntry> change) throws IOException {
+        requireOpen();
+        roster.updateSelf(change);
+    }
+
+    synchronized void restoreRunDirectory() throws IOException {
+        requireOpen();
+        files.restoreRunDirectory();
+    }
+
+    /** Waits for a write in progress and rejects later ones, because the disks will be unlocked. */
+    synchronized void close() {
         closed = true;
     }
 

@@ -48,10 +48,10 @@ public final class PeerService implements AutoCloseable {
         this.roster = roster;
         this.files = files;
         requireMember();
-        announceAddress();
         PeerSockets sockets =
                 PeerSockets.of(files.certificate(PeerSockets.identityOf(roster.self().number())));
         this.local = new LocalPeer(roster, files, new PeerClient(sockets));
+        announceAddress();
         this.agreement = new Agreement(local);
         this.links = new PeerLinks(local, config.peers());
         int port = roster.self().ports().peer();
@@ -166,7 +166,7 @@ public final class PeerService implements AutoCloseable {
                 }
                 if (System.nanoTime() - renewalNs >= 0) {
                     renewalNs = System.nanoTime() + RENEWAL_PERIOD.toNanos();
-                    files.restoreRunDirectory();
+                    local.restoreRunDirectory();
                 }
             } catch (InterruptedException e) {
                 return;
@@ -187,7 +187,7 @@ public final class PeerService implements AutoCloseable {
         }
     }
 
-    private synchronized void announceAddress() throws IOException {
+    private void announceAddress() throws IOException {
         MachineEntry self = roster.self();
         List<String> peers =
                 roster.current().members().stream()
@@ -201,7 +201,7 @@ public final class PeerService implements AutoCloseable {
         files.certificates().setAddress(address);
         if (!address.equals(self.address())) {
             LOG.info("this machine's address has changed from {} to {}", self.address(), address);
-            roster.updateSelf(entry -> entry.withAddress(address));
+            local.updateSelf(entry -> entry.withAddress(address));
         }
     }
 

@@ -1,0 +1,65 @@
+package io.cyxcloud.cli.nodes;
+
+import io.cyxcloud.server.machine.core.DiskEntry;
+import io.cyxcloud.server.machine.core.MachineEntry;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * One machine in {@code machine list}. Pure.
+ *
+ * @param state active, draining or joining
+ * @param responding whether its peer API responds
+ */
+record MachineReport(
+        String name,
+        String state,
+        boolean responding,
+        String address,
+        int s3Port,
+        int peerPort,
+        List<DiskRow> disks) {
+    /** A disk, as its machine last reported it. */
+    record DiskRow(String name, String state, boolean logReplica, String path) {}
+
+    static MachineReport of(MachineEntry machine, boolean responding) {
+        return new MachineReport(
+                machine.name(),
+                machine.disks().isEmpty() ? "joining" : text(machine.state()),
+                responding,
+                machine.address(),
+                machine.s3Port(),
+                machine.ports().peer(),
+                machine.memberDisks().stream()
+                        .map(disk ->
+                                new DiskRow(
+                                        machine.nameOf(disk).toString(),
+                                        text(disk.state()),
+                                        disk.logSlot() != DiskEntry.NO_LOG_SLOT,
+                                        disk.path()))
+                        .toList());
+    }
+
+    /** Returns a line for the machine, and one for each disk. */
+    String lines() {
+        StringBuilder out =
+                new StringBuilder(
+                        "%-10s %-9s %-5s %s, S3 port %d%n"
+                                .formatted(
+                                        name, state, responding ? "up" : "down", address, s3Port));
+        for (DiskRow disk : disks) {
+            out.append(
+                    "  %-8s %-9s %-5s %s%n"
+                            .formatted(
+                                    disk.name(),
+                                    disk.state(),
+                                    disk.logReplica() ? "log" : "",
+                                    disk.path()));
+        }
+        return out.toString();
+    }
+
+    private static String text(Enum<?> state) {
+        return state.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,39 @@
+package io.cyxcloud.cli.options;
+
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.peer.PeerAdmin;
+import io.cyxcloud.server.machine.run.LocalServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Selects the server on this machine, for commands that do not need the brokers. */
+public final class ServerOptions {
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "A disk of the server (default: the server that runs on this machine).")
+    private @Nullable Path data;
+
+    /** Returns the selected server, by the rules of {@link BrokerOptions#server}. */
+    public Optional<LocalServer> find() {
+        return BrokerOptions.of(data).server();
+    }
+
+    /** Returns the directory that holds the files if there is no server, as for a dev cluster. */
+    public Path data() {
+        return BrokerOptions.of(data).data();
+    }
+
+    /** Returns a client of a server, and throws {@link OperatorException} if there is none. */
+    public static PeerAdmin admin(Optional<LocalServer> server) throws IOException {
+        if (server.isEmpty()) {
+            throw new OperatorException(
+                    "found no running 'cyxcloud server'. Run this command on one of the cluster's"
+                            + " machines, as the server's user; --data DISK selects the server");
+        }
+        return PeerAdmin.of(server.get().run());
+    }
+}
