@@ -14,6 +14,7 @@ import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.SpreadLimits;
 import io.cyxcloud.events.value.StorageClass;
@@ -83,6 +84,10 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     final AtomicInteger locateCount = new AtomicInteger();
     volatile boolean logUnavailable;
     volatile boolean mispredicts;
+    volatile int perHostMax = 1;
+
+    /** The scheme that fits STANDARD to this cluster. */
+    volatile RedundancyScheme standardScheme = RedundancyScheme.RS_10_4;
 
     /** The streamed uploads that have been neither finished nor aborted. */
     final Set<ShardUpload> openUploads = ConcurrentHashMap.newKeySet();
@@ -102,7 +107,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     private final Random random;
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
 
-    volatile int perHostMax = 1;
+    
 
     /** Simulates only the event log and the directory, for use with real nodes. */
     SimulatedCluster(List<NodeInfo> nodes, Random random) {
@@ -306,6 +311,11 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     public CompletableFuture<?> append(ShardEvent event) {
         reports.add(event);
         return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public StorageClass fit(StorageClass storageClass) {
+        return storageClass.isStandard() ? storageClass.withScheme(standardScheme) : storageClass;
     }
 
     @Override

@@ -130,12 +130,10 @@ public final class PackStore {
         if (length <= 0 || length > footerAt) {
             return Optional.empty();
         }
-        return Optional.of(
-                reader.<PackIndex>read(
-                        location,
-                        footerAt - length,
-                        length,
-                        bytes -> decryptIndex(location, bytes, 0, length)));
+        PackIndex index = reader.<PackIndex>read(location, footerAt - length, length, bytes -> decryptIndex(location, bytes, 0, length));
+        // Under another k, a shard that ends with the footer can pass for the last data shard.
+        int paddingBytes = footerAt - length - entriesBytes(index);
+        return paddingBytes >= 0 && paddingBytes < location.scheme().dataShards() ? Optional.of(index) : Optional.empty();
     }
 
     /**
@@ -181,14 +179,11 @@ public final class PackStore {
                     && footer.getInt() == entriesCrc(pack, entriesBytes);
         }
         PackIndex index = decryptIndex(location, pack, footerAt - length, length);
-        return index != null
-                && index.crc32c()
-                        == entriesCrc(
-                                pack,
-                                index.labels().stream()
-                                        .mapToInt(label ->
-                                                EntryCipher.encryptedBytes(label.lengthBytes()))
-                                        .sum());
+        return index != null && index.crc32c() == entriesCrc(pack, entriesBytes(index));
+    }
+
+    private static int entriesBytes(PackIndex index) {
+        return index.labels().stream().mapToInt(label -> EntryCipher.encryptedBytes(label.lengthBytes())).sum();
     }
 
     private static int entriesCrc(ChunkPieces pack, int entriesBytes) {

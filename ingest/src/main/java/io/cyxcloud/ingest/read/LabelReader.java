@@ -2,6 +2,8 @@ package io.cyxcloud.ingest.read;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.object.StreamLabel;
+import io.cyxcloud.ingest.core.ChunkGeometry;
+import io.cyxcloud.ingest.core.ChunkPlan;
 import io.cyxcloud.ingest.core.LabelFooter;
 import io.cyxcloud.ingest.core.StripeLayout;
 import io.cyxcloud.ingest.keys.LabelCipher;
@@ -53,6 +55,12 @@ public final class LabelReader {
         LabelFooter footer =
                 LabelFooter.read(bytes(location, footerAt, LabelFooter.BYTES)).orElse(null);
         if (footer == null || footer.labelBytes() > footerAt) {
+            return Optional.empty();
+        }
+        // Under another k, a shard that ends with the footer can pass for the last data shard.
+        int plainBytes = Math.clamp(footer.plainBytes(), 1, ChunkPlan.CHUNK_SIZE_BYTES_MAX);
+ long chunkBytes = (long) new ChunkGeometry(plainBytes).encryptedBytes() + footer.labelBytes() + LabelFooter.BYTES;
+        if (Math.ceilDiv(chunkBytes, location.scheme().dataShards()) != location.shardSizeBytes()) {
             return Optional.empty();
         }
         byte[] label = bytes(location, footerAt - footer.labelBytes(), footer.labelBytes());

@@ -82,7 +82,7 @@ public final class Workspace {
     }
 
     /**
-     * Returns the cached erasure code of a scheme. The number of storage classes bounds the cache.
+     * Returns the cached erasure code of a scheme. The number of schemes bounds the cache.
      */
     public ErasureCode code(RedundancyScheme scheme) {
         return codes.computeIfAbsent(

@@ -28,7 +28,7 @@ final class AlternateNodes {
      */
     @Nullable NodeInfo take(@Nullable ShardPush[] pushes, WriterDependencies parts) {
         remaining.removeIf(
-                node -> !node.health().acceptsShards() || parts.backlog(node.id()).isStalled());
+                node -> !node.health().acceptsShards() || parts.backlog(node).isStalled());
         List<NodeInfo> others = new ArrayList<>(pushes.length);
         for (ShardPush push : pushes) {
             if (push != null) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The second condition for acknowledging a chunk. The fastest nodes are often those on the writer's
  * own machine, so a bare write quorum may not survive the loss of that machine. The writer then
- * also waits for further shards, but not for nodes that have failed, are stalled, or are
+ * also waits for further shards, but not for nodes that have failed, are stalled or silent, or are
  * unresponsive in the cluster map. Call it with the monitor of the {@link ChunkPush}.
  */
 final class HostQuorum {
@@ -28,21 +28,22 @@ final class HostQuorum {
         if (!hasNamedHost(pushes)) {
             return false;
         }
-        List<NodeInfo> nodes = new ArrayList<>(pushes.length);
+        List<NodeInfo> stored = new ArrayList<>(pushes.length);
+        List<NodeInfo> expected = new ArrayList<>();
         for (ShardPush push : pushes) {
             if (push != null && push.stored) {
-                nodes.add(push.node);
+                stored.add(push.node);
+            } else if (push != null && !isDown(push, directory)) {
+                expected.add(push.node);
             }
         }
-        if (survivesHostLoss(nodes, scheme)) {
-            return false;
-        }
-        for (ShardPush push : pushes) {
-            if (push != null && !push.stored && !isDown(push, directory)) {
-                nodes.add(push.node);
-            }
-        }
-        return survivesHostLoss(nodes, scheme);
+        return isPending(stored, expected, scheme);
+    }
+
+    static boolean isPending(List<NodeInfo> stored, List<NodeInfo> expected, RedundancyScheme scheme) {
+        List<NodeInfo> all = new ArrayList<>(stored);
+        all.addAll(expected);
+        return !survivesHostLoss(stored, scheme) && survivesHostLoss(all, scheme);
     }
 
     private static boolean hasNamedHost(@Nullable ShardPush[] pushes) {
@@ -55,7 +56,7 @@ final class HostQuorum {
     }
 
     private static boolean isDown(ShardPush push, ChunkDirectory directory) {
-        return push.backlog.isStalled()
+        return push.backlog.isStalled() || push.backlog.isSilent()
                 || directory
                         .node(push.node.id())
                         .filter(node -> node.health().isResponsive())

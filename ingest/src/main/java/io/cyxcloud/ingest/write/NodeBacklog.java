@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
  * catches up by consuming a piece that leaves its backlog within the limit, or when its requests
  * have ended. Once writers have waited for the grace period, it is stalled, and gets no more shards
  * until it catches up. Nodes that are equally slow have no backlog. Waiting is counted in short
- * ticks, so a pause of this process does not count against the node. Thread-safe.
+ * ticks, so a pause of this process does not count against the node.
+ *
+ * <p>A node may also have a shorter limit for consuming nothing at all. It is then silent, and
+ * stalls without a grace period until it consumes a piece. Thread-safe.
  */
 final class NodeBacklog {
     static final long TICK_MS = 100;
@@ -19,20 +22,33 @@ final class NodeBacklog {
 
     private final long bytesMax;
     private final long graceNanos;
+ private final long silenceNanosMax;
     private volatile long bytes;
     private volatile boolean stalled;
     private volatile boolean progressed;
-    private boolean awaited;
+    private volatile long silentNanos;
+ private boolean awaited;
     private long lastTickNanos;
     private long waitedNanos;
 
+    /** Creates the backlog of a node that never counts as silent. */
     NodeBacklog(long bytesMax, int graceMs) {
+        this(bytesMax, graceMs, Long.MAX_VALUE);
+    }
+
+    NodeBacklog(long bytesMax, int graceMs, long silenceMsMax) {
+        this.silenceNanosMax = TimeUnit.MILLISECONDS.toNanos(silenceMsMax);
         this.bytesMax = bytesMax;
         this.graceNanos = TimeUnit.MILLISECONDS.toNanos(graceMs);
     }
 
     boolean isStalled() {
         return stalled;
+    }
+
+    /** Returns whether writers have waited too long since the node last consumed a piece. */
+    boolean isSilent() {
+        return silentNanos >= silenceNanosMax;
     }
 
     /** Returns whether the node has consumed a piece since writers began to wait for it. */
@@ -50,10 +66,13 @@ final class NodeBacklog {
      * @param addedBytes the bytes that were added for it, or 0
      */
     void requestEnded(long addedBytes, boolean consumed) {
-        if (bytes == 0) {
-            return;
-        }
-        synchronized (this) {
+        if (bytes == 0 && silentNanos == 0) {
+ return;
+ }
+ synchronized (this) {
+ if (consumed) {
+ silentNanos = 0;
+ }
             bytes -= addedBytes;
             if (bytes == 0 || (consumed && bytes <= bytesMax)) {
                 progressed = false;
@@ -73,10 +92,12 @@ final class NodeBacklog {
     synchronized void tick() {
         if (bytes > 0) {
             long nowNanos = System.nanoTime();
-            waitedNanos += awaited ? Math.min(nowNanos - lastTickNanos, TICK_NANOS_MAX) : 0;
+            long tickNanos = awaited ? Math.min(nowNanos - lastTickNanos, TICK_NANOS_MAX) : 0;
+ waitedNanos += tickNanos;
+ silentNanos = Math.min(silenceNanosMax, silentNanos + tickNanos);
             awaited = true;
             lastTickNanos = nowNanos;
-            stalled = waitedNanos >= graceNanos;
+            stalled = waitedNanos >= graceNanos || isSilent();
         }
     }
 

@@ -45,7 +45,7 @@ final class ShardPush {
         this.node = node;
         this.assigned = assigned;
         this.shardBytesMax = shardBytesMax;
-        this.backlog = parts.backlog(node.id());
+        this.backlog = parts.backlog(node);
         this.transport = parts.transport();
     }
 

@@ -1,6 +1,7 @@
 package io.cyxcloud.ingest.write;
 
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.api.IngestConfig;
 import io.cyxcloud.ingest.shards.DataPathLog;
@@ -28,13 +29,19 @@ record WriterDependencies(
     /** One node may hold an eighth of the budget, so two hung nodes leave three quarters free. */
     private static final int BACKLOG_BUDGET_DIVISOR = 8;
 
-    NodeBacklog backlog(NodeId node) {
-        NodeBacklog known = backlogs.get(node);
+    /**
+     * A machine that is cut off may take the failure detector with it, so the cluster map shows the
+     * outage late. Writers must notice it by themselves.
+     */
+    private static final long HOST_SILENCE_MS_MAX = 2_000;
+
+    NodeBacklog backlog(NodeInfo node) {
+        NodeBacklog known = backlogs.get(node.id());
         if (known != null) {
             return known;
         }
         long bytesMax = config.bytesInFlightMax() / BACKLOG_BUDGET_DIVISOR;
-        return backlogs.computeIfAbsent(
-                node, _ -> new NodeBacklog(bytesMax, config.stallGraceMs()));
+        long silenceMsMax = node.location().host().isEmpty() ? Long.MAX_VALUE : HOST_SILENCE_MS_MAX;
+ return backlogs.computeIfAbsent(node.id(), _ -> new NodeBacklog(bytesMax, config.stallGraceMs(), silenceMsMax));
     }
 }

@@ -84,6 +84,21 @@ public final class RepairCluster {
                 .isPresent();
     }
 
+    /**
+     * Returns whether repairs that had to wait under an earlier map may proceed now: another node
+     * accepts shards, or a failed one will not return.
+     */
+    public boolean unblocksRepairsOf(RepairCluster earlier) {
+        return nodes.values().stream()
+                .anyMatch(node -> node.health().acceptsShards()
+                        ? earlier.node(node.id()).filter(old -> old.health().acceptsShards()).isEmpty()
+                        : isGone(node) && earlier.node(node.id()).filter(RepairCluster::isGone).isEmpty());
+    }
+
+    private static boolean isGone(NodeInfo node) {
+        return node.health() == NodeHealth.OFFLINE || node.successor() != null;
+    }
+
     /** Returns the node that replaces this one, if any. */
     Optional<NodeInfo> successor(NodeId id) {
         return node(id).map(NodeInfo::successor).flatMap(this::node);

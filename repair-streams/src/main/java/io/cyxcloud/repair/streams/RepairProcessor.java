@@ -67,6 +67,10 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     private ProcessorContext<byte[], byte[]> context;
     private RepairTable table;
     private boolean budgetFreed;
+
+    /** The next row of the scan that makes waiting rows due; null if there is no scan. */
+    private @Nullable ChunkId wakeFrom;
+
     private long rowCount;
 
     /** Null while the table is empty, because Kafka Streams commits after every punctuation. */
@@ -97,6 +101,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         releaseReservations();
         stopTicks();
         rowCount = 0;
+ wakeFrom = RepairTable.FIRST; // The map may have changed while no task ran.
         table.forEach((chunk, row) -> resume(chunk, row, taskContext.currentSystemTimeMs()));
     }
 
@@ -186,8 +191,13 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     private void tick(long nowMs) {
         ClusterMap now = map.get();
         if (now.epoch() != cluster.epoch()) {
-            cluster = RepairCluster.over(now);
-        }
+            RepairCluster next = RepairCluster.over(now);
+ wakeFrom = next.unblocksRepairsOf(cluster) ? RepairTable.FIRST : wakeFrom;
+ cluster = next;
+ }
+ if (wakeFrom != null) {
+ wakeFrom = table.forEach(wakeFrom, DECISIONS_PER_TICK_MAX, (chunk, row) -> wake(chunk, row, nowMs));
+ }
         expireLeases(nowMs); // first, because expired commands may hold the whole budget
         scheduleDue(nowMs, DECISIONS_PER_TICK_MAX);
         if (rowCount == 0) {
@@ -213,6 +223,13 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
                     return; // less urgent chunks have no budget either
                 }
             }
+        }
+    }
+
+    /** Ends a wait for a target or for a failed node. Leases and backoffs stay. */
+    private void wake(ChunkId chunk, RepairRow row, long nowMs) {
+        if (row.inFlight() == null && row.dueMs() > Math.max(nowMs, row.notBeforeMs())) {
+            table.replace(chunk, row, row.withDue(nowMs));
         }
     }
 

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class RepairTable {
-    private static final AvroCodec<RepairRow> ROW = AvroCodec.strict(RepairRow.class);
+    /** The chunk with the lowest key. */
+ static final ChunkId FIRST = new ChunkId(new StreamId(new UUID(0, 0)), 0);
+
+ private static final AvroCodec<RepairRow> ROW = AvroCodec.strict(RepairRow.class);
     private static final byte CHUNK = 'c';
     private static final byte DUE = 'd';
     private static final int CHUNK_BYTES = 20;
@@ -94,18 +97,30 @@ final class RepairTable {
 
     /** Visits every row. The visitor may replace the row that it is given. */
     void forEach(BiConsumer<ChunkId, RepairRow> visitor) {
-        Bytes from = Bytes.wrap(new byte[] {CHUNK});
+        var _ = forEach(FIRST, Integer.MAX_VALUE, visitor);
+    }
+
+    /**
+     * Visits up to {@code countMax} rows, starting at a chunk.
+     *
+     * @return the chunk at which to continue; null after the last row
+     */
+    @Nullable ChunkId forEach(ChunkId from, int countMax, BiConsumer<ChunkId, RepairRow> visitor) {
         Bytes end = Bytes.wrap(new byte[] {CHUNK + 1});
-        try (KeyValueIterator<Bytes, byte[]> rows = store.range(from, end)) {
-            while (rows.hasNext()) {
+        try (KeyValueIterator<Bytes, byte[]> rows = store.range(key(from), end)) {
+            for (int count = 0; rows.hasNext(); count++) {
                 KeyValue<Bytes, byte[]> entry = rows.next();
                 byte[] key = entry.key.get();
                 if (key[0] == CHUNK) {
-                    visitor.accept(
-                            chunk(ByteBuffer.wrap(key, 1, CHUNK_BYTES)), ROW.decode(entry.value));
+                    ChunkId chunk = chunk(ByteBuffer.wrap(key, 1, CHUNK_BYTES));
+                    if (count == countMax) {
+                        return chunk;
+                    }
+                    visitor.accept(chunk, ROW.decode(entry.value));
                 }
             }
         }
+        return null;
     }
 
     private static @Nullable Bytes dueKey(ChunkId chunk, RepairRow row) {

@@ -68,7 +68,8 @@ class RepairTopologyTest {
 
     @TempDir private Path directory;
     private final RepairLoad load = new RepairLoad(new RepairBudget(3, 3, 1 << 20, 1 << 20));
-    private TopologyTestDriver driver;
+    private ClusterMap map = map();
+ private TopologyTestDriver driver;
     private TestInputTopic<byte[], byte[]> chunkEvents;
     private TestInputTopic<byte[], byte[]> outcomes;
     private TestOutputTopic<byte[], byte[]> commands;
@@ -98,7 +99,7 @@ class RepairTopologyTest {
         properties.put("state.dir", directory.toString());
         properties.put("rocksdb.config.setter", SmallRocksDb.class);
         return new TopologyTestDriver(
-                RepairTopology.build(LIMITS, load, RepairTopologyTest::map, () -> 1), properties);
+                RepairTopology.build(LIMITS, load, () -> map, () -> 1), properties);
     }
 
     @AfterEach
@@ -188,6 +189,16 @@ class RepairTopologyTest {
         assertThat(load.count()).isZero();
         pipe(new ChunkComplete(chunk(0)));
         assertThat(sentAfter(400_000)).isEmpty();
+    }
+
+    @Test
+    void aNewNodeEndsTheWaitForATarget() {
+        map = new ClusterMap(2, map().nodes().subList(0, 5));
+        pipe(degraded(0, 5));
+        assertThat(sentAfter(500)).isEmpty();
+        assertThat(sentAfter(500)).isEmpty();
+        map = new ClusterMap(3, map().nodes());
+        assertThat(sentAfter(500)).hasSize(1);
     }
 
     @Test

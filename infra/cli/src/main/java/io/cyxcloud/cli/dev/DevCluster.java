@@ -1,7 +1,6 @@
 package io.cyxcloud.cli.dev;
 
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.warmup.KernelWarmup;
 import io.cyxcloud.placement.projection.LocalPostgres;
 import io.cyxcloud.server.broker.BrokerLink;
@@ -205,7 +204,7 @@ public final class DevCluster implements AutoCloseable {
             start(notifications);
         }
         awaitChildren(names(RoleKind.GATEWAY));
-        Readiness.await(config, readinessClass().scheme().writeQuorum(), startup);
+        Readiness.await(config, ports.nodes().size(), startup);
     }
 
     /** An empty log would treat all shards as garbage. */
@@ -235,13 +234,6 @@ public final class DevCluster implements AutoCloseable {
             broker.awaitBrokers(names(RoleKind.BROKER).size());
         }
         brokersStarted = true;
-    }
-
-    /** Returns STANDARD, or COMPACT if there are too few nodes for it. */
-    private StorageClass readinessClass() {
-        return ports.nodes().size() < StorageClass.STANDARD.scheme().totalShards()
-                ? StorageClass.COMPACT
-                : StorageClass.STANDARD;
     }
 
     /** Returns whether this is the first start in the data directory. */

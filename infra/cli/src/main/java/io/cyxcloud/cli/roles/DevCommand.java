@@ -35,8 +35,8 @@ public final class DevCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "N",
             description =
-                    "Number of storage nodes, spread over four datacenters: 6 (class COMPACT only)"
-                            + " to 64. Can only be increased once there is data. Default: 14.")
+                    "Number of storage nodes, spread over four datacenters: 1 to 200."
+ + " Can only be increased once there is data. Default: 14.")
     private @Nullable String nodes;
 
     @Option(
@@ -140,8 +140,8 @@ public final class DevCommand implements Callable<Integer> {
     private static void printBanner(DevCluster cluster, CyxConfig.Dev dev, String scheme) {
         String endpoint = scheme + "://127.0.0.1:" + cluster.ports().gateway();
         print(
-                "CyxCloud: %d storage nodes in 4 datacenters, data in %s"
-                        .formatted(dev.nodes(), dev.dataDir()));
+                "CyxCloud: %d storage nodes in %d datacenters, data in %s"
+                        .formatted(dev.nodes(), Math.min(dev.nodes(), dev.datacenters()), dev.dataDir()));
         for (int port : cluster.ports().gateways()) {
             print("  endpoint    " + scheme + "://127.0.0.1:" + port);
         }

@@ -5,6 +5,7 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.placement.selection.core.FaultTolerance;
+import io.cyxcloud.placement.selection.core.StandardClass;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.RegionSection;
@@ -27,8 +28,7 @@ public final class ClassesCommand implements Callable<Integer> {
     /** A storage class and its fault tolerance. */
     record ClassRow(String name, String scheme, FaultTolerance survives) {
         static List<ClassRow> of(ClusterMap map, List<StorageClass> classes) {
-            return classes.stream()
-                    .map(rules ->
+            return classes.stream().map(named -> StandardClass.fit(map, named)).map(rules ->
                             new ClassRow(
                                     rules.label(),
                                     rules.scheme().family().label(),
@@ -56,9 +56,10 @@ public final class ClassesCommand implements Callable<Integer> {
         StringBuilder out = new StringBuilder();
         out.append(padded("class", width))
                 .append(
-                        "scheme       any nodes  any racks  any datacenters  most in a"
-                                + " datacenter\n");
-        for (StorageClass rules : classes) {
+                        "scheme       any nodes  any hosts  any racks  any datacenters  most in a"
+ + " datacenter\n");
+        for (StorageClass named : classes) {
+ StorageClass rules = StandardClass.fit(map, named);
             FaultTolerance survival = FaultTolerance.of(map, rules);
             String scheme = rules.scheme().family().label();
             out.append(padded(rules.label(), width))
@@ -66,9 +67,9 @@ public final class ClassesCommand implements Callable<Integer> {
                             survival.rejectionReason().isEmpty()
                                     ? String.format(
                                             Locale.ROOT,
-                                            "%-12s %-10d %-10d %-16d %d of %d%n",
+                                            "%-12s %-10d %-10d %-10d %-16d %d of %d%n",
                                             scheme,
-                                            survival.nodes(),
+                                            survival.nodes(), survival.hosts(),
                                             survival.racks(),
                                             survival.datacenters(),
                                             survival.datacenterShardsMax(),

@@ -26,6 +26,10 @@ final class StatusReport {
     static String text(ClusterStatus status) {
         StringBuilder out = new StringBuilder(text(status.verdict()));
         nodes(out, status.nodes());
+        List<String> protection = status.protection().lines();
+        for (int i = 0; i < protection.size(); i++) {
+            line(out, i == 0 ? "protection" : "", protection.get(i));
+        }
         RedundancySummary redundancy = status.redundancy();
         if (redundancy != null) {
             redundancy(out, redundancy);

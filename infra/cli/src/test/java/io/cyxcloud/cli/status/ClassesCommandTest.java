@@ -35,12 +35,12 @@ class ClassesCommandTest {
     void showsWorstCaseFaultTolerancePerClass() {
         assertThat(ClassesCommand.table(map(18, 6), StorageClass.ALL).lines())
                 .containsExactly(
-                        "class     scheme       any nodes  any racks  any datacenters  most in a"
+                        "class     scheme       any nodes  any hosts  any racks  any datacenters  most in a"
                                 + " datacenter",
-                        "STANDARD  RS(10,4)     4          4          1                3 of 14",
-                        "GEO       RS(8,4)      4          4          1                3 of 12",
-                        "COMPACT   RS(4,2)      2          2          1                2 of 6",
-                        "LOCAL     LRC(12,2,2)  3          3          1                3 of 16");
+                        "STANDARD  RS(10,4)     4          4          4          1                3 of 14",
+                        "GEO       RS(8,4)      4          4          4          1                3 of 12",
+                        "COMPACT   RS(4,2)      2          2          2          1                2 of 6",
+                        "LOCAL     LRC(12,2,2)  3          3          3          1                3 of 16");
     }
 
     @Test

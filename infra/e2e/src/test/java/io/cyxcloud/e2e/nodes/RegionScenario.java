@@ -44,10 +44,10 @@ final class RegionScenario implements AutoCloseable {
                 .isEqualTo(REGION);
         assertThat(s3.headBucket(b -> b.bucket(BUCKET)).join().bucketRegion()).isEqualTo(REGION);
         assertThat(
-                        TestBucketClient.rejection(() -> objects.put("a", SMALL))
+                        TestBucketClient.rejection(() -> objects.put("a", SMALL, "GEO"))
                                 .awsErrorDetails()
                                 .errorMessage())
-                .contains("STANDARD@dc1+dc2 needs 14 nodes");
+                .contains("GEO@dc1+dc2 needs 3 datacenters");
         objects.put("small", SMALL, "COMPACT");
         objects.put("large", NINE_CHUNKS, "COMPACT");
         s3.copyObject(b ->

@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 public interface BackupStore {
     /** The size limit of a file, which is held in memory while it is read or written. */
-    int FILE_BYTES_MAX = 32 << 20;
+    int FILE_BYTES_MAX = (32 << 20) - 1; // With a format byte, it fills one chunk of any scheme.
 
     /**
      * Returns a file's content; empty if it does not exist.

@@ -79,6 +79,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
     private final NodeFiles nodeFiles;
     private final OrphanStreams orphans;
     private final StreamWriter writer;
+ private final int nodesMin;
 
     private interface Call<T> {
         T run() throws IOException;
@@ -89,8 +90,9 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
             ClusterView cluster,
             DataPathLog log,
             ShardClient client,
-            KeyRing keys) {
-        this.metadata = metadata;
+            KeyRing keys, int nodesMin) {
+ this.nodesMin = nodesMin;
+ this.metadata = metadata;
         this.cluster = cluster;
         this.log = log;
         this.client = client;
@@ -124,7 +126,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
                 context.cluster(),
                 DataPathLog.of(context.foregroundLog()),
                 context.shardClient(config),
-                context.keys(config));
+                context.keys(config), config.cluster().nodesMin());
     }
 
     /** Returns the same files as a recovery would see them. The view needs no closing. */
@@ -184,6 +186,20 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
                     var _ = erase(name, new ExactVersion(row.sequence(), row.id()));
                     return true;
                 });
+    }
+
+    /**
+     * Returns the files that are stored in a scheme that STANDARD no longer uses. {@link #rewrite}
+     * re-encodes them.
+     */
+    public List<String> outdated() throws IOException {
+        StorageClass current = cluster.fit(StorageClass.STANDARD);
+        return call("list files", () -> objects("", object -> object).stream()
+                .filter(object -> FileStreamIds.storageClass(StreamId.parse(object.etag()))
+                        .filter(stored -> stored.isStandard() && !stored.equals(current))
+                        .isPresent())
+                .map(ListedObject::key)
+                .toList());
     }
 
     /** Returns a file's wrapped data key, which names the master key version that it needs. */
@@ -321,16 +337,13 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
 
     private StorageClass writableClass() throws IOException {
         IngestException failure = null;
-        for (StorageClass storageClass : FileStreamIds.CLASSES) {
-            try {
-                writer.requireWritable(storageClass);
+        for (StorageClass named : FileStreamIds.CLASSES) {
+ try {
+ StorageClass storageClass = PlacedChunkDirectory.fit(cluster, named, nodesMin);
+ writer.requireWritable(storageClass);
                 return storageClass;
             } catch (IngestException e) {
-                failure = e;
-            }
-        }
-        throw new IOException(
-                "cannot write the log's backup, because no storage class fits the cluster. Start or"
+                failure = failure == null || named.isStandard() ? e : failure; } } throw new IOException("cannot write the log's backup, because no storage class fits the cluster. Start or"
                         + " add storage nodes. "
                         + Objects.requireNonNull(failure).getMessage(),
                 failure);

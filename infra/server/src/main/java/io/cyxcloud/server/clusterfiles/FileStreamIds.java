@@ -1,5 +1,6 @@
 package io.cyxcloud.server.clusterfiles;
 
+import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.SystemBucket;
@@ -17,39 +18,49 @@ import java.util.UUID;
  * inventory. Pure.
  *
  * <pre>
- * bits | 24     | 8       | 16           | 4 | 36   | 4             | 36     |
- *      | prefix | level 1 | levels 1 + 2 | 8 | name | storage class | random |
+ * bits | 24     | 8       | 16           | 4 | 36   | 4 | 4 | 32     |
+ *      | prefix | level 1 | levels 1 + 2 | 8 | name | k | m | random |
  * </pre>
  *
  * <p>For {@code logs/LOG/steps/1.json}, the fields are the leading bits of the SHA-256 of {@code
  * logs/}, of {@code logs/LOG/} and of the whole name. Hashes only narrow a search: the stream's
- * label has the name. The random bits separate writes of one name and choose the partition.
+ * label has the name. The random bits separate writes of one name and choose the partition. k and m are
+ * the scheme of STANDARD; if k is 0, m is the position of another class in {@link #CLASSES}.
  */
 final class FileStreamIds {
     /** The classes of system files, most durable first. A class's position is stored in ids. */
     static final List<StorageClass> CLASSES =
             List.of(StorageClass.GEO, StorageClass.STANDARD, StorageClass.COMPACT);
 
-    private static final int RANDOM_BITS = 36;
-    private static final int NAME_SHIFT = RANDOM_BITS + 4;
+    private static final int RANDOM_BITS = 32;
+    private static final int NAME_SHIFT = RANDOM_BITS + 8;
 
     private FileStreamIds() {}
 
     /** Returns the id for one write of a file. */
     static StreamId of(String name, StorageClass storageClass, long random) {
         UUID first = first(name);
-        long tail =
-                (long) CLASSES.indexOf(storageClass) << RANDOM_BITS | (random & mask(RANDOM_BITS));
+        RedundancyScheme scheme = storageClass.scheme();
+        long code = storageClass.isStandard() ? scheme.dataShards() << 4 | scheme.parityShards() : CLASSES.indexOf(storageClass);
+        assert classOf((int) code).equals(Optional.of(storageClass));
+        long tail = code << RANDOM_BITS | (random & mask(RANDOM_BITS));
         return new StreamId(
                 new UUID(first.getMostSignificantBits(), first.getLeastSignificantBits() | tail));
     }
 
     /** Returns the storage class of a system stream; empty for any other stream. */
     static Optional<StorageClass> storageClass(StreamId stream) {
-        int index = (int) (stream.value().getLeastSignificantBits() >>> RANDOM_BITS) & 0xF;
-        return SystemBucket.owns(stream) && index < CLASSES.size()
-                ? Optional.of(CLASSES.get(index))
-                : Optional.empty();
+        int code = (int) (stream.value().getLeastSignificantBits() >>> RANDOM_BITS) & 0xFF;
+        return SystemBucket.owns(stream) ? classOf(code) : Optional.empty();
+    }
+
+    private static Optional<StorageClass> classOf(int code) {
+        int k = code >>> 4;
+        int m = code & 0xF;
+        if (k > 0) {
+            return Optional.of(StorageClass.STANDARD.withScheme(RedundancyScheme.reedSolomon(k, m)));
+        }
+        return m < CLASSES.size() ? Optional.of(CLASSES.get(m)) : Optional.empty();
     }
 
     /** Returns the bits that all writes of a name have in common. */

@@ -50,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Opens the disks of stopped nodes and exposes them to the data path as a {@link ShardTransport}.
@@ -173,9 +174,8 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
         return last[0];
     }
 
-    /** Returns a chunk directory that assumes all chunks use this storage class. */
-    public ChunkDirectory directory(StorageClass storageClass) {
-        return new Directory(storageClass);
+    /** Returns a chunk directory that assumes the given storage class for each stream. */
+ public ChunkDirectory directory(Function<StreamId, StorageClass> classes) { return new Directory(classes);
     }
 
     /** Returns the disks as nodes whose shards can be listed. */
@@ -275,10 +275,9 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     /** Locates chunks from the disks' indexes. */
     private final class Directory implements ChunkDirectory {
 
-        private final StorageClass storageClass;
+        private final Function<StreamId, StorageClass> classes;
 
-        Directory(StorageClass storageClass) {
-            this.storageClass = storageClass;
+ Directory(Function<StreamId, StorageClass> classes) { this.classes = classes;
         }
 
         @Override
@@ -292,7 +291,8 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
                         shards.computeIfAbsent(chunk, _ -> new ArrayList<>()).add(location);
                         sizes.put(chunk, sizeBytes);
                     });
-            RedundancyScheme scheme = storageClass.scheme();
+            StorageClass storageClass = classes.apply(stream);
+ RedundancyScheme scheme = storageClass.scheme();
             return sizes.entrySet().stream()
                     .map(one ->
                             new ChunkLocation(

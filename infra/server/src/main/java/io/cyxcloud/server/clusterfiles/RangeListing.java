@@ -1,16 +1,19 @@
 package io.cyxcloud.server.clusterfiles;
 
+import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.selection.core.StandardClass;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,17 +28,11 @@ import java.util.concurrent.ExecutionException;
  *
  * @param nodeCount the number of nodes that were asked
  * @param unreachable the nodes whose listing failed, each with the reason
+ * @param writeQuorum the lowest write quorum of a file that is written to these nodes now
  */
-record RangeListing(List<StreamShards> streams, int nodeCount, Map<NodeId, String> unreachable) {
+record RangeListing(List<StreamShards> streams, int nodeCount, Map<NodeId, String> unreachable, int writeQuorum) {
     /** About 250 MB of heap, or 350,000 files. */
     private static final int SHARDS_MAX = 5_000_000;
-
-    /** Fewer nodes cannot hold all the shards of an acknowledged file. */
-    private static final int WRITE_QUORUM_MIN =
-            FileStreamIds.CLASSES.stream()
-                    .mapToInt(storageClass -> storageClass.scheme().writeQuorum())
-                    .min()
-                    .orElseThrow();
 
     private record Page(NodeInfo node, CompletableFuture<ShardPage> response) {}
 
@@ -85,7 +82,23 @@ record RangeListing(List<StreamShards> streams, int nodeCount, Map<NodeId, Strin
                 pages.add(new Page(node, inventory.list(node, rest)));
             }
         }
-        return new RangeListing(List.copyOf(streams.values()), nodes.size(), unreachable);
+        return new RangeListing(List.copyOf(streams.values()), nodes.size(), unreachable, writeQuorum(nodes));
+    }
+
+    private static int writeQuorum(List<NodeInfo> nodes) {
+        ClusterMap map = new ClusterMap(0, nodes.stream().sorted(Comparator.comparing(NodeInfo::id)).toList());
+        // A recovery without a log knows only the number of nodes. It assumes three equal hosts.
+        int quorum = StandardClass.members(map).isEmpty()
+                ? Math.max(1, Math.ceilDiv(2 * nodes.size(), 3))
+                : StandardClass.of(map).scheme().writeQuorum();
+        return Math.min(quorum, StorageClass.COMPACT.scheme().writeQuorum());
+    }
+
+    /** Returns the fewest nodes that can hold a whole file, including files in earlier schemes. */
+    private int holdersMin() {
+        return streams.stream()
+                .mapToInt(stream -> stream.storageClass().scheme().writeQuorum())
+                .reduce(writeQuorum, Math::min);
     }
 
     private static void add(
@@ -104,12 +117,12 @@ record RangeListing(List<StreamShards> streams, int nodeCount, Map<NodeId, Strin
     }
 
     /**
-     * Checks that every file has a shard on a node that responded, which is certain with up to four
-     * unreachable nodes.
+     * Checks that every file has a shard on a node that responded, which is certain with fewer
+ * unreachable nodes than a write quorum.
      */
     void requireCoverage() throws IOException {
         requireLikelyCoverage();
-        if (unreachable.size() >= WRITE_QUORUM_MIN) {
+        if (unreachable.size() >= holdersMin()) {
             throw outage();
         }
     }
@@ -123,7 +136,7 @@ record RangeListing(List<StreamShards> streams, int nodeCount, Map<NodeId, Strin
             throw new IOException("cannot read the log's backup: no storage node is known yet");
         }
         int count = unreachable.size();
-        if (count == nodeCount || (count >= WRITE_QUORUM_MIN && 2 * count >= nodeCount)) {
+        if (count == nodeCount || (count >= holdersMin() && 2 * count >= nodeCount)) {
             throw outage();
         }
     }

@@ -155,7 +155,13 @@ public record CyxConfig(
                                     + " there. gateway.region is also a region, and spans all"
                                     + " datacenters unless it is listed here")
                     @Default("")
-                    Map<String, String> regions) {}
+                    Map<String, String> regions,
+            @Doc(
+                            "writes are rejected until this many nodes have ever joined, so that a new"
+                                    + " cluster's first data does not get the scheme of a smaller one")
+                    @Default("1")
+                    @Range(min = 1, max = 10_000)
+                    int nodesMin) {}
 
     /** Settings of a storage node. */
     public record Node(
@@ -558,9 +564,9 @@ public record CyxConfig(
                     ByteSize nodeCapacity,
             @Doc(
                             "number of storage nodes, spread over the datacenters; can only be"
-                                    + " increased once there is data. Class STANDARD needs at least 14")
+ + " increased once there is data")
                     @Default("14")
-                    @Range(min = 6, max = 200)
+                    @Range(min = 1, max = 200)
                     int nodes,
             @Doc("number of datacenters; cannot be changed once there is data")
                     @Default("4")

@@ -2,9 +2,12 @@ package io.cyxcloud.server.roles;
 
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.DataPath;
 import io.cyxcloud.ingest.api.IngestConfig;
+import io.cyxcloud.ingest.api.StreamWriter;
 import io.cyxcloud.ingest.core.ChunkSizing;
+import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.ingest.shards.DataPathLog;
@@ -113,7 +116,7 @@ final class GatewayRole {
             parts.add(
                     context.healthChecks()
                             .register(
-                                    RoleKind.GATEWAY.command(), () -> readinessProblem(metadata)));
+                                    RoleKind.GATEWAY.command(), () -> writeProblem(started.path().writer()).or(() -> readinessProblem(metadata))));
             return parts;
         } catch (UncheckedIOException e) {
             // The message identifies the listen address or TLS file at fault.
@@ -158,7 +161,7 @@ final class GatewayRole {
         DataPath path =
                 new DataPath(
                         ingest(config.ingest()),
-                        new PlacedChunkDirectory(context.cluster(), metadata, gate::admit),
+                        new PlacedChunkDirectory(context.cluster(), metadata, config.cluster().nodesMin(), gate::admit),
                         parts.add(UnreachableNodeReporter.wrap(nodes, context, RoleKind.GATEWAY)),
                         keys,
                         DataPathLog.of(context.foregroundLog()),
@@ -255,6 +258,16 @@ final class GatewayRole {
                 accessLog.onCompleted(request);
             }
         };
+    }
+
+    /** Returns why the data of a default PUT could not be stored now. */
+    private static Optional<String> writeProblem(StreamWriter writer) {
+        try {
+            writer.requireWritable(StorageClass.STANDARD);
+            return Optional.empty();
+        } catch (IngestException e) {
+            return Optional.of("cannot store objects: " + e.getMessage());
+        }
     }
 
     /** Checks the metadata service, without which almost every request fails with 503. */

@@ -7,6 +7,7 @@ import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.placement.selection.core.Protection;
 import io.cyxcloud.server.erasure.core.PendingErasures;
 import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.HealthVerdict;
@@ -33,7 +34,8 @@ public final class StatusJson {
         json.putObject("capacity")
                 .put("usedBytes", status.usedBytes())
                 .put("totalBytes", status.capacityBytes());
-        RedundancySummary redundancy = status.redundancy();
+        json.set("protection", protection(status.protection()));
+ RedundancySummary redundancy = status.redundancy();
         if (redundancy == null) {
             json.putNull("redundancy");
         } else {
@@ -107,7 +109,8 @@ public final class StatusJson {
         json.put("id", node.info().id().value())
                 .put("datacenter", node.info().location().datacenter())
                 .put("rack", node.info().location().rack())
-                .put("endpoint", node.info().endpoint().toString())
+                .put("host", node.info().location().host())
+.put("endpoint", node.info().endpoint().toString())
                 .put("health", node.info().health().name().toLowerCase(Locale.ROOT))
                 .put("capacityBytes", node.capacityBytes())
                 .put("usedBytes", node.usedBytes())
@@ -126,6 +129,25 @@ public final class StatusJson {
                     .put("startedMs", heartbeat.startedMs())
                     .put("version", heartbeat.softwareVersion());
         }
+        return json;
+    }
+
+    private static ObjectNode protection(Protection protection) {
+        ObjectNode json = JSON.objectNode();
+        json.put("scheme", protection.scheme())
+                .put("rawBytes", protection.rawBytes())
+                .put("usableBytes", protection.usableBytes());
+        for (Protection.Domains domains : protection.domains()) {
+            json.putObject(domains.kind().name().toLowerCase(Locale.ROOT) + "s")
+                    .put("count", domains.count())
+                    .put("dataSurvives", domains.dataSurvives())
+                    .put("writesSurvive", domains.writesSurvive());
+        }
+        ArrayNode shared = json.putArray("sharedFileSystems");
+        for (List<String> nodes : protection.sharedFileSystems()) {
+            nodes.forEach(shared.addArray()::add);
+        }
+        protection.lines().forEach(json.putArray("summary")::add);
         return json;
     }
 
@@ -148,7 +170,8 @@ public final class StatusJson {
                             .putArray("levels");
             for (ChunkCount level : one.levels()) {
                 levels.addObject()
-                        .put("available", level.availableCount())
+                        .put("shards", level.shardCount())
+.put("available", level.availableCount())
                         .put("lossesSurvived", level.lossesSurvived())
                         .put("settling", level.settling())
                         .put("chunks", level.chunkCount())

@@ -15,6 +15,7 @@ import io.cyxcloud.placement.selection.core.PlacementChoice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The data path's chunk directory. It places new chunks using this process's cluster map and
@@ -26,25 +27,50 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
     private final ClusterView cluster;
     private final Metadata metadata;
     private final Runnable admission;
+ private final UnaryOperator<StorageClass> fitting;
 
+    /** Creates a directory that writes every class with exactly the scheme that it is given. */
     public PlacedChunkDirectory(ClusterView cluster, Metadata metadata) {
-        this(cluster, metadata, () -> {});
+        this(cluster, metadata, () -> {}, UnaryOperator.identity());
     }
 
     /**
-     * A directory with admission control.
+     * Creates a directory for writing objects, which fits STANDARD to the cluster.
      *
+     * @param nodesMin see {@link #fit(ClusterView, StorageClass, int)}
      * @param admission runs before every write and every chunk; throws {@link IngestException}
      */
-    public PlacedChunkDirectory(ClusterView cluster, Metadata metadata, Runnable admission) {
-        this.admission = admission;
+    public PlacedChunkDirectory(ClusterView cluster, Metadata metadata, int nodesMin, Runnable admission) {
+        this(cluster, metadata, admission, requested -> fit(cluster, requested, nodesMin));
+    }
+
+    private PlacedChunkDirectory(
+            ClusterView cluster, Metadata metadata, Runnable admission, UnaryOperator<StorageClass> fitting) {
         this.cluster = cluster;
         this.metadata = metadata;
+        this.admission = admission;
+        this.fitting = fitting;
+    }
+
+    /**
+     * Returns the class with the scheme for a new write.
+     *
+     * @throws IngestException {@code TOO_FEW_NODES} if fewer than {@code nodesMin} nodes have ever
+     *     joined
+     */
+    public static StorageClass fit(ClusterView cluster, StorageClass requested, int nodesMin) {
+        int joined = cluster.map().nodes().size();
+        if (joined < nodesMin) {
+            throw new IngestException(
+                    IngestException.Kind.TOO_FEW_NODES,
+                    "only %d of %d nodes have joined the cluster".formatted(joined, nodesMin));
+        }
+        return cluster.fit(requested);
     }
 
     @Override
     public StorageClass fit(StorageClass storageClass) {
-        return cluster.fit(storageClass);
+        return fitting.apply(storageClass);
     }
 
     @Override
@@ -77,7 +103,7 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
 
     @Override
     public ChunkDirectory staleOk() {
-        return new PlacedChunkDirectory(cluster, metadata.staleOk(), admission);
+        return new PlacedChunkDirectory(cluster, metadata.staleOk(), admission, fitting);
     }
 
     @Override

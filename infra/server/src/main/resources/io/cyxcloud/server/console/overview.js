@@ -61,7 +61,7 @@ function nodeDetail(node, nowMs = Date.now()) {
   if (!node) return null;
   const rows = [
     ['State', node.health + (node.adminState ? `, admin state: ${node.adminState}` : '')],
-    ['Location', `${node.datacenter}, ${node.rack}`],
+    ['Location', `${node.datacenter}, ${node.rack}` + (node.host ? `, ${node.host}` : '')],
     ['Address', node.endpoint],
     ['Used', `${bytes(node.usedBytes)} of ${bytes(node.capacityBytes)}`],
     ['Last heartbeat', node.lastHeartbeatMs ? ago(node.lastHeartbeatMs, nowMs) : 'none recently'],
@@ -85,13 +85,13 @@ function histogram(redundancy) {
     const most = Math.max(...one.levels.map(level => level.chunks));
     return el('div', {class: 'levels'}, el('h3', {}, `${one.name}, ${one.shards} shards`),
       one.levels.map(level => {
-        const fullyRedundant = level.available === one.shards;
+        const fullyRedundant = level.available === level.shards;
         const kind = level.settling ? 'settling' : fullyRedundant ? 'good' : level.lossesSurvived < 0 ? 'bad'
           : level.lossesSurvived === 0 ? 'critical' : 'warn';
         const meaning = level.settling ? 'writes in flight' : level.lossesSurvived < 0 ? 'cannot be read'
           : `survive any ${level.lossesSurvived} losses`;
         return el('div', {class: 'level ' + kind},
-          el('span', {class: 'of'}, `${level.available} of ${one.shards}`),
+          el('span', {class: 'of'}, `${level.available} of ${level.shards}`),
           el('span', {class: 'bar'}, el('span', {style: {width: Math.max(1, level.chunks / most * 100) + '%'}})),
           el('span', {class: 'count'}, number(level.chunks)),
           el('span', {class: 'meaning'}, meaning));
@@ -177,7 +177,7 @@ export function overview(main, onStatus) {
         [...mapBox.querySelectorAll('button.node')]
           .find(tile => tile.getAttribute('aria-label').startsWith(focused + ','))?.focus();
       }
-      levels.replaceChildren(histogram(status.redundancy));
+      levels.replaceChildren(...status.protection.summary.map(line => el('p', {}, line)), histogram(status.redundancy));
       repairBox.replaceChildren(repairs(status.repair));
       showNode();
     } catch (failure) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
@@ -55,6 +56,23 @@ final class NodeFilesTest {
         }
         assertThat(files().list("")).hasSize(12).isSorted();
         assertThat(files().find("other")).isEmpty();
+    }
+
+    @Test
+    void readsFilesInTheSchemesOfSmallClusters() throws IOException {
+        for (int k = 1; k <= 3; k++) {
+            for (int m = 0; m <= 3; m++) {
+                String name = "logs/a/" + k + m;
+                StorageClass small = STANDARD.withScheme(RedundancyScheme.reedSolomon(k, m));
+                nodes.lose(nodes.write(keys, name, small, content), m);
+                assertThat(files().find(name)).hasValue(content);
+            }
+        }
+        assertThat(files().exhaustive().list("logs/")).hasSize(12);
+
+        // Some files have no redundancy, so any node could hide one.
+        nodes.down.add(nodes.nodes.getLast());
+        assertThatThrownBy(() -> files().exhaustive().list("logs/")).isInstanceOf(IOException.class);
     }
 
     @Test

@@ -59,7 +59,7 @@ public final class NodeBackup implements BackupStore, AutoCloseable {
         });
     }
 
-    /** Reads from the given running nodes, without a log. At most four may be unreachable. */
+    /** Reads from the given running nodes, without a log. Few may be unreachable. */
     public static NodeBackup ofNodes(CyxConfig config, Map<NodeId, NodeEndpoint> endpoints) {
         NodeLocation unknown = new NodeLocation("unknown", "unknown");
         List<NodeInfo> nodes = new ArrayList<>();

@@ -6,22 +6,17 @@ import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
-import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.ingest.DataPath;
 import io.cyxcloud.ingest.InlineBodies;
-import io.cyxcloud.ingest.api.ChunkDirectory;
-import io.cyxcloud.ingest.api.IngestConfig;
 import io.cyxcloud.ingest.api.StreamReader;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.ClientKey;
 import io.cyxcloud.ingest.keys.KeyChoice;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.pack.PackedBodies;
-import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.server.clusterfiles.NodeFiles;
 import io.cyxcloud.server.clusterfiles.OfflineDisks;
-import io.cyxcloud.tools.salvage.StreamLabelScanner.Coding;
 import io.cyxcloud.tools.salvage.core.FoundObject;
 import io.cyxcloud.tools.salvage.core.FoundStream;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
@@ -52,7 +47,8 @@ public final class Salvage implements AutoCloseable {
     private final OfflineDisks disks;
     private final NodeFiles backup;
     private final InlineBodies inlineBodies;
-    private final List<Coding> codings = new ArrayList<>();
+    private final StreamLabelScanner scanner;
+ private final DataPath path;
     private final Consumer<String> progress;
     private final List<ClientKey> customerKeys;
     private final LongAdder versions = new LongAdder();
@@ -88,25 +84,15 @@ public final class Salvage implements AutoCloseable {
         this.backup = NodeFiles.ofDisks(disks, keys);
         this.customerKeys = List.copyOf(customerKeys);
         this.progress = progress;
-        for (StorageClass storageClass : StorageClass.ALL) {
-            ChunkDirectory directory = disks.directory(storageClass);
-            DataPath path =
-                    new DataPath(
-                            IngestConfig.DEFAULT,
-                            directory,
-                            disks,
-                            keys,
-                            DataPathLog.none(),
-                            "salvage");
-            codings.add(new Coding(storageClass, directory, path));
-        }
+        this.scanner = new StreamLabelScanner(disks, keys, progress);
+        this.path = scanner.path();
         this.inlineBodies = new InlineBodies(keys);
     }
 
     /** Restores the selected objects to the target. */
     public SalvageReport run(Selection selection, SalvageTarget target) throws IOException {
         progress.accept("reading stream labels on %d disks".formatted(disks.count()));
-        StreamLabelScanner scanner = new StreamLabelScanner(disks, codings, progress);
+        
         List<FoundStream> streams = scanner.run();
         try (LoggedObjects logged = LoggedObjects.read(backup, progress)) {
             List<FoundVersion> small = logged.versions();
@@ -190,7 +176,7 @@ public final class Salvage implements AutoCloseable {
 
     private void write(FoundVersion version, List<StreamManifest> streams, Path file)
             throws IOException {
-        StreamReader reader = path(version.storageClass()).reader().with(key(version));
+        StreamReader reader = path.reader().with(key(version));
         try (FileChannel out =
                 FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             reader.read(streams, 0, version.sizeBytes(), part -> append(part, out));
@@ -202,7 +188,7 @@ public final class Salvage implements AutoCloseable {
         IngestException failure = null;
         for (Packed copy : packed.copiesOf(body)) {
             PackedBodies bodies =
-                    path(copy.shape().storageClass()).packedBodies().with(key(version));
+                    path.packedBodies().with(key(version));
             try (FileChannel out =
                     FileChannel.open(
                             file,
@@ -226,14 +212,6 @@ public final class Salvage implements AutoCloseable {
         } finally {
             part.release();
         }
-    }
-
-    private DataPath path(String storageClass) {
-        return codings.stream()
-                .filter(code -> code.storageClass().name().equals(storageClass))
-                .findFirst()
-                .orElseThrow()
-                .path();
     }
 
     private KeyChoice key(FoundVersion version) {

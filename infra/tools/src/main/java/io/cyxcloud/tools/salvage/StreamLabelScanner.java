@@ -5,35 +5,54 @@ import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.PackIndex;
 import io.cyxcloud.events.object.PackLabel;
 import io.cyxcloud.events.object.PackShape;
+import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.ingest.DataPath;
 import io.cyxcloud.ingest.api.ChunkDirectory;
+import io.cyxcloud.ingest.api.IngestConfig;
 import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.pack.PackStore;
 import io.cyxcloud.ingest.read.LabelReader.LabelledChunk;
+import io.cyxcloud.ingest.shards.DataPathLog;
+import io.cyxcloud.placement.selection.core.StandardClass;
 import io.cyxcloud.server.clusterfiles.OfflineDisks;
 import io.cyxcloud.tools.salvage.core.FoundStream;
 import io.cyxcloud.tools.salvage.core.PackedVersions;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the label of every stream and the index of every pack on the disks. Only the label records
- * a stream's erasure code, so the scanner tries every code. Uses about 1 KiB of memory per object
+ * Reads the label of every stream and the index of every pack on the disks. No shard records its
+ * erasure code, so the scanner tries every code. Uses about 1 KiB of memory per object
  * found. Not thread-safe.
  */
 final class StreamLabelScanner {
-    /** A storage class and a data path that decodes its chunks. */
-    record Coding(StorageClass storageClass, ChunkDirectory directory, DataPath path) {}
+    /**
+     * One class per code, widest first. A Reed-Solomon shard depends only on k and its index, so the
+     * scheme with the most parity reads all schemes with the same k.
+     */
+    private static final List<StorageClass> CODINGS =
+            Stream.concat(
+                            IntStream.iterate(StandardClass.DATA_SHARDS_MAX, k -> k >= 1, k -> k - 1)
+                                    .mapToObj(k -> RedundancyScheme.reedSolomon(k, StandardClass.PARITY_SHARDS_MAX))
+                                    .map(StorageClass.STANDARD::withScheme),
+                            Stream.of(StorageClass.LOCAL))
+                    .toList();
 
     private final OfflineDisks disks;
-    private final List<Coding> codings;
+    private final DataPath path;
+ private final Map<StreamId, StorageClass> codings = new HashMap<>();
     private final Consumer<String> progress;
     private final List<FoundStream> found = new ArrayList<>();
     private final PackedVersions packed = new PackedVersions();
@@ -42,9 +61,10 @@ final class StreamLabelScanner {
     private long incompleteCount;
     private boolean keyErrorReported;
 
-    StreamLabelScanner(OfflineDisks disks, List<Coding> codings, Consumer<String> progress) {
+    StreamLabelScanner(OfflineDisks disks, KeyRing keys, Consumer<String> progress) {
         this.disks = disks;
-        this.codings = codings;
+        ChunkDirectory directory = disks.directory(stream -> codings.getOrDefault(stream, StorageClass.STANDARD));
+ this.path = new DataPath(IngestConfig.DEFAULT, directory, disks, keys, DataPathLog.none(), "salvage");
         this.progress = progress;
     }
 
@@ -59,6 +79,11 @@ final class StreamLabelScanner {
             stream = disks.nextStream(stream);
         }
         return List.copyOf(found);
+    }
+
+    /** Returns a data path that reads what {@link #run} found. It is thread-safe after that. */
+    DataPath path() {
+        return path;
     }
 
     /** Returns the entries of the packs that {@link #run} found. */
@@ -80,33 +105,29 @@ final class StreamLabelScanner {
 
     private void inspect(StreamId stream) throws IOException {
         int end = disks.lastChunk(stream);
-        for (Coding coding : codings) {
-            LabelledChunk last = read(coding, stream, end);
-            if (last == null) {
-                continue;
-            }
-            if (last.last()) {
+        for (StorageClass coding : CODINGS) {
+            ChunkLocation location = disks.directory(_ -> coding).locate(stream, end, 1).getFirst();
+            LabelledChunk last = read(location);
+            if (last != null && last.last()) {
                 var manifest = last.label().manifest(stream, end, last.plainBytes());
                 found.add(new FoundStream(manifest, last.label()));
-            } else {
+            } else if (last != null) {
                 incompleteCount++;
+            } else if (end > 0 || !inspectPack(location)) {
+                continue;
             }
+            codings.put(stream, coding);
             return;
-        }
-        for (Coding coding : codings) {
-            if (end == 0 && inspectPack(coding, stream)) {
-                return;
-            }
         }
         unlabelledCount++;
     }
 
     /** Reads the stream as a pack with the given code. Returns false if that yields no index. */
-    private boolean inspectPack(Coding coding, StreamId stream) throws IOException {
-        ChunkLocation location = coding.directory().locate(stream, 0, 1).getFirst();
+    private boolean inspectPack(ChunkLocation location) throws IOException {
+ StreamId stream = location.chunk().stream();
         PackIndex index;
         try {
-            index = coding.path().packs().index(location).orElse(null);
+            index = path.packs().index(location).orElse(null);
         } catch (IngestException e) {
             report(stream, e);
             return false;
@@ -129,13 +150,8 @@ final class StreamLabelScanner {
     }
 
     /** Reads the chunk's label assuming the given code. Returns null if that yields no label. */
-    private @Nullable LabelledChunk read(Coding coding, StreamId stream, int chunk)
-            throws IOException {
-        ChunkLocation location = coding.directory().locate(stream, chunk, 1).getFirst();
-        try {
-            return coding.path().labels().read(location).orElse(null);
-        } catch (IngestException e) {
-            report(stream, e);
+    private @Nullable LabelledChunk read(ChunkLocation location) throws IOException {
+ try { return path.labels().read(location).orElse(null); } catch (IngestException e) { report(location.chunk().stream(), e);
             return null;
         }
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * have the same size, which may be 0. Outputs must not overlap each other or the inputs. Only the
  * requested shards are computed. Thread-safe.
  */
-public sealed interface ErasureCode permits ReedSolomon, LocalReconstruction {
+public sealed interface ErasureCode permits ReedSolomon, LocalReconstruction, NoParity {
     /**
      * Creates the code for a family. Reuse the instance, because it computes and caches matrices.
      *
@@ -22,7 +22,7 @@ public sealed interface ErasureCode permits ReedSolomon, LocalReconstruction {
      */
     static ErasureCode of(CodeFamily family, Coder coder) {
         return switch (family) {
-            case ReedSolomonFamily(int k, int m) -> ReedSolomon.of(k, m, coder);
+            case ReedSolomonFamily(int k, int m) -> m == 0 ? new NoParity(k) : ReedSolomon.of(k, m, coder);
             case LocalGroups shape -> LocalReconstruction.of(shape, coder);
         };
     }

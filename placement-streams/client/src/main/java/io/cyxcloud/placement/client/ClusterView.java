@@ -76,8 +76,8 @@ public final class ClusterView implements AutoCloseable {
 
     private synchronized void accept(ClusterMap read) {
         if (read.epoch() > map.epoch()) {
-            map = read;
-            placement = Placement.over(read);
+            placement = Placement.over(read); // First, so that it is never older than the map.
+ map = read;
             watchers.forEach(watcher -> watcher.accept(read));
         }
     }

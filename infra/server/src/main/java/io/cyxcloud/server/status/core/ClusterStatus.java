@@ -2,9 +2,14 @@ package io.cyxcloud.server.status.core;
 
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.placement.selection.core.Protection;
 import io.cyxcloud.server.erasure.core.PendingErasures;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,8 +52,26 @@ public record ClusterStatus(
         return nodes.stream().mapToLong(NodeStatus::usedBytes).sum();
     }
 
-    /** Returns the total capacity of all nodes. */
+    /** Returns the total capacity of all nodes, with each shared file system counted once. */
     public long capacityBytes() {
-        return nodes.stream().mapToLong(NodeStatus::capacityBytes).sum();
+        Map<NodeLocation, Long> shared = new HashMap<>();
+        long bytes = 0;
+        for (NodeStatus node : nodes) {
+            NodeLocation location = node.info().location();
+            if (node.info().hasAdminState(AdminStateKind.REMOVED)) {
+                continue;
+            }
+            if (location.fileSystem().isEmpty()) {
+                bytes += node.capacityBytes();
+            } else {
+                shared.merge(location, node.capacityBytes(), Math::max);
+            }
+        }
+        return bytes + shared.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Returns STANDARD's scheme, the usable capacity and the failures that are tolerated. */
+    public Protection protection() {
+        return Protection.of(map, List.of());
     }
 }

@@ -2,10 +2,14 @@ package io.cyxcloud.server.status.core;
 
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.placement.selection.core.SpreadRules;
+import io.cyxcloud.placement.selection.core.StandardClass;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,20 +126,24 @@ public record HealthVerdict(State state, List<String> reasons) {
         return new HealthVerdict(State.UNAVAILABLE, List.of(reason));
     }
 
-    /**
-     * Checks the write quorum. A cluster that is too small for STANDARD is checked against the
-     * smallest class.
-     */
+    /** Checks that a default PUT would reach its write quorum. */
     private static void checkWritable(ClusterMap map, int members, List<String> critical) {
-        StorageClass storageClass =
-                members >= StorageClass.STANDARD.scheme().totalShards()
-                        ? StorageClass.STANDARD
-                        : StorageClass.COMPACT;
-        int needed = storageClass.scheme().writeQuorum();
-        if (members > 0 && map.healthyCount() < needed) {
+        StorageClass standard = StandardClass.of(map);
+        int needed = standard.scheme().writeQuorum();
+        int perHostMax = SpreadRules.limits(map, standard).host();
+        long usable =
+                map.nodes().stream()
+                        .filter(node -> node.health().acceptsShards())
+                        .collect(Collectors.groupingBy(FailureDomain.HOST::nameOf, Collectors.counting()))
+                        .values()
+                        .stream()
+                        .mapToLong(count -> Math.min(count, perHostMax))
+                        .sum();
+        if (members > 0 && usable < needed) {
             critical.add(
                     "%d nodes accept shards: a write of class %s needs %d"
-                            .formatted(map.healthyCount(), storageClass.name(), needed));
+                                    .formatted(map.healthyCount(), standard.name(), needed)
+                            + (usable < map.healthyCount() ? ", with at most %d on one host".formatted(perHostMax) : ""));
         }
     }
 

@@ -5,33 +5,28 @@ import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.SpreadLimits;
 import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.placement.selection.core.Placement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a chunk's metadata against the requirements of its object and storage class. */
 public final class ChunkCheck {
     private final ClusterMap map;
-    private final Set<String> datacenters;
+    private final Map<StorageClass, SpreadLimits> limits = new ConcurrentHashMap<>();
 
     public ChunkCheck(ClusterMap map) {
         this.map = map;
-        this.datacenters =
-                map.nodes().stream()
-                        .filter(n -> n.health() != NodeHealth.OFFLINE && n.capacityBytes() > 0)
-                        .map(n -> n.location().datacenter())
-                        .collect(Collectors.toSet());
     }
 
     /**
@@ -95,8 +90,7 @@ public final class ChunkCheck {
      * datacenter.
      */
     private Optional<String> checkPlacement(ChunkLocation location) {
-        Map<String, Integer> counts = new TreeMap<>();
-        Set<NodeInfo> taken = new HashSet<>();
+        List<NodeInfo> taken = new ArrayList<>();
         Optional<String> sharedNode = Optional.empty();
         List<List<NodeInfo>> copies = new ArrayList<>(copies(location).values());
         copies.sort(Comparator.comparingInt(List::size)); // a single copy leaves no choice
@@ -105,20 +99,24 @@ public final class ChunkCheck {
                     nodes.stream()
                             .min(
                                     Comparator.comparing((NodeInfo n) -> taken.contains(n))
-                                            .thenComparingInt(n -> count(counts, n)))
+                                            .thenComparingInt(n -> FailureDomain.DATACENTER.countWith(n, taken)).thenComparingInt(n -> FailureDomain.HOST.countWith(n, taken)))
                             .orElseThrow();
-            if (!taken.add(node)) {
+            if (taken.contains(node)) {
                 sharedNode = Optional.of("two shards on " + node.id());
             }
-            counts.merge(node.location().datacenter(), 1, Integer::sum);
+            taken.add(node);
         }
-        int max = location.placementRules().perDatacenterMax(datacenters);
-        Optional<String> crowded =
-                counts.entrySet().stream()
-                        .filter(e -> e.getValue() > max)
-                        .map(e -> e.getValue() + " in " + e.getKey() + ", at most " + max)
-                        .findFirst();
-        return crowded.isPresent() ? crowded : sharedNode;
+        SpreadLimits allowed = limits.computeIfAbsent(location.placementRules(), rules -> Placement.limits(map, rules));
+        List<NodeInfo> distinct = taken.stream().distinct().toList();
+        for (FailureDomain kind : List.of(FailureDomain.DATACENTER, FailureDomain.RACK, FailureDomain.HOST)) {
+            for (NodeInfo node : taken) {
+                int count = kind.countWith(node, kind == FailureDomain.DATACENTER ? taken : distinct);
+                if (count > allowed.of(kind)) {
+                    return Optional.of(count + " in " + kind.nameOf(node) + ", at most " + allowed.of(kind));
+                }
+            }
+        }
+        return sharedNode;
     }
 
     private Map<Integer, List<NodeInfo>> copies(ChunkLocation location) {
@@ -135,7 +133,4 @@ public final class ChunkCheck {
         return copies;
     }
 
-    private static int count(Map<String, Integer> counts, NodeInfo node) {
-        return counts.getOrDefault(node.location().datacenter(), 0);
-    }
 }

@@ -96,7 +96,7 @@ public final class Placement {
     }
 
     /** Returns the limits for the nodes that stay or, if those are too few, for all. */
-    static SpreadLimits limits(ClusterMap map, StorageClass storageClass) {
+    public static SpreadLimits limits(ClusterMap map, StorageClass storageClass) {
         NodeTree staying = StandardClass.memberTree(map, storageClass);
         SpreadLimits limits = SpreadRules.limits(staying, storageClass);
         return rejection(staying, storageClass, limits).isEmpty()

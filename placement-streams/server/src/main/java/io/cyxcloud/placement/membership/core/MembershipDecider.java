@@ -17,6 +17,7 @@ import io.cyxcloud.events.node.NodeEvent.NodeSuspected;
 import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
@@ -289,17 +290,16 @@ public final class MembershipDecider {
     private boolean isMassSilence(NodeId id, long nowMs) {
         long members =
                 map.nodes().stream().filter(other -> other.health() != NodeHealth.OFFLINE).count();
-        long count =
-                map.nodes().stream()
-                        .filter(other -> other.health() != NodeHealth.OFFLINE)
-                        .filter(other -> other.health() != NodeHealth.FAILED)
+        List<NodeInfo> silent = map.nodes().stream().filter(other -> other.health() != NodeHealth.OFFLINE).filter(other -> other.health() != NodeHealth.FAILED)
                         .filter(other -> !other.hasAdminState(AdminStateKind.MAINTENANCE))
                         .filter(other -> silentMs(other.id(), nowMs) >= limits.quietMs())
                         .filter(other ->
                                 Math.abs(silenceStartMs(other.id()) - silenceStartMs(id))
                                         <= limits.massWindowMs())
-                        .count();
-        return count >= limits.massNodesMin() && count * 3 > members;
+                        .toList();
+ // The disks of one machine do fall silent together.
+ long hostCount = silent.stream().map(FailureDomain.HOST::nameOf).distinct().count();
+ return hostCount >= limits.massNodesMin() && silent.size() * 3L > members;
     }
 
     private NodeLiveness liveness(long nowMs) {

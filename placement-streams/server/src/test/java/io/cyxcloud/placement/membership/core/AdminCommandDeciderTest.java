@@ -13,6 +13,7 @@ import io.cyxcloud.events.node.MembershipCommand.RemoveNode;
 import io.cyxcloud.events.node.MembershipCommand.ReplaceNode;
 import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
 import io.cyxcloud.events.node.MembershipCommand.ResumeRebalance;
+import io.cyxcloud.events.node.MembershipCommand.RetireNode;
 import io.cyxcloud.events.node.MembershipCommand.StartMaintenance;
 import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.node.NodeEvent.DrainCancelled;
@@ -36,6 +37,7 @@ import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.runtime.core.Decision;
+import io.cyxcloud.placement.selection.core.StandardClass;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -117,6 +119,29 @@ class AdminCommandDeciderTest {
 
     private Decision<NodeEvent, String> maintain(NodeId node, long forMs) {
         return submit(new StartMaintenance(id(), node, forMs, nowMs));
+    }
+
+    @Test
+    void aRetiredNodeIsRemovedAtOnce() {
+        assertThat(submit(new RetireNode(id(), N0, null, nowMs)).reply()).isEmpty();
+        assertThat(health(N0)).isEqualTo(NodeHealth.OFFLINE);
+        assertThat(submit(new RetireNode(id(), N0, null, nowMs))).isEqualTo(Decision.reply(""));
+    }
+
+    @Test
+    void aRetiredNodeCountsUntilItsSuccessorJoins() {
+        silent.add(N0);
+        assertThat(submit(new RetireNode(id(), N0, node(17), nowMs)).reply()).isEmpty();
+        assertThat(submit(new RetireNode(id(), N0, node(17), nowMs))).isEqualTo(Decision.reply(""));
+        assertThat(health(N0)).isEqualTo(NodeHealth.FAILED);
+        ClusterMap map = membership.map();
+        assertThat(StandardClass.members(map)).hasSize(17);
+        nodes++;
+        for (NodeEvent event : advance(1_000)) {
+            map = NodeFold.apply(map, event);
+            assertThat(StandardClass.members(map)).hasSize(17);
+        }
+        assertThat(health(N0)).isEqualTo(NodeHealth.OFFLINE);
     }
 
     private NodeHealth health(NodeId node) {

@@ -1,0 +1,206 @@
+package io.cyxcloud.placement.selection.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.cyxcloud.events.value.AdminState;
+import io.cyxcloud.events.value.AdminStateKind;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.FailureDomain;
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.testkit.Seeds;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Checks STANDARD's schemes and their description against placements and exhaustive failures. */
+class StandardClassTest {
+    private static final long DISK_BYTES = 1L << 40;
+
+    private final Random random = new Random(Seeds.next());
+
+    private static NodeInfo disk(int host, int disk, NodeLocation location, long capacityBytes) {
+        return new NodeInfo(new NodeId("m" + host + "-d" + disk), location, new NodeEndpoint("h", 1), capacityBytes, NodeHealth.HEALTHY);
+    }
+
+    private static List<NodeInfo> hosts(int... diskCounts) {
+        List<NodeInfo> nodes = new ArrayList<>();
+        for (int host = 0; host < diskCounts.length; host++) {
+            for (int disk = 0; disk < diskCounts[host]; disk++) {
+                nodes.add(disk(host, disk, new NodeLocation("dc", "r", "m" + host, ""), DISK_BYTES));
+            }
+        }
+        return nodes;
+    }
+
+    private static ClusterMap map(List<NodeInfo> nodes) {
+        return new ClusterMap(1, nodes.stream().sorted(Comparator.comparing(NodeInfo::id)).toList());
+    }
+
+    private static String scheme(List<NodeInfo> nodes) {
+        return StandardClass.of(map(nodes)).scheme().family().label();
+    }
+
+    private static NodeInfo with(NodeInfo node, NodeHealth health, @Nullable AdminState state) {
+        return new NodeInfo(node.id(), node.location(), node.endpoint(), node.capacityBytes(), health, state);
+    }
+
+    @Test
+    void choosesTheDocumentedSchemes() {
+        assertThat(scheme(hosts(1))).isEqualTo("RS(1,0)");
+        assertThat(scheme(hosts(2))).isEqualTo("RS(1,1)");
+        assertThat(scheme(hosts(3))).isEqualTo("RS(1,2)");
+        assertThat(scheme(hosts(4))).isEqualTo("RS(2,2)");
+        assertThat(scheme(hosts(8))).isEqualTo("RS(6,2)");
+        assertThat(scheme(hosts(13))).isEqualTo("RS(10,2)");
+        assertThat(scheme(hosts(1, 1))).isEqualTo("RS(1,1)");
+        assertThat(scheme(hosts(4, 1))).isEqualTo("RS(1,2)");
+        assertThat(scheme(hosts(4, 4))).isEqualTo("RS(4,4)");
+        assertThat(scheme(hosts(2, 2, 2))).isEqualTo("RS(3,3)");
+        assertThat(scheme(hosts(4, 4, 4))).isEqualTo("RS(7,5)");
+        assertThat(scheme(hosts(4, 4, 3, 3))).isEqualTo("RS(8,4)");
+        assertThat(StandardClass.of(map(hosts(14)))).isEqualTo(StorageClass.STANDARD);
+        assertThat(StandardClass.of(map(hosts(3, 3, 3, 3, 2)))).isEqualTo(StorageClass.STANDARD);
+    }
+
+    @Test
+    void aSmallDiskDoesNotShrinkTheCluster() {
+        List<NodeInfo> nodes = hosts(3);
+        nodes.add(disk(0, 3, nodes.getFirst().location(), DISK_BYTES / 10));
+        assertThat(scheme(nodes)).isEqualTo("RS(1,2)");
+        assertThat(Protection.of(map(nodes)).usableBytes()).isGreaterThan(DISK_BYTES);
+    }
+
+    @Test
+    void failedNodesCountAndDrainingOnesDoNot() {
+        List<NodeInfo> nodes = hosts(4);
+        nodes.set(0, with(nodes.getFirst(), NodeHealth.FAILED, null));
+        assertThat(scheme(nodes)).isEqualTo("RS(2,2)");
+        nodes.set(0, with(nodes.getFirst(), NodeHealth.DRAINING, new AdminState(AdminStateKind.DRAIN, 1, 0, 0)));
+        assertThat(scheme(nodes)).isEqualTo("RS(1,2)");
+    }
+
+    @Test
+    void describesTheCluster() {
+        assertThat(Protection.of(map(hosts(2, 2, 2))).lines())
+                .containsExactly(
+                        "STANDARD is RS(3,3) on 6 disks of 3 hosts: 3.0 TiB usable of 6.0 TiB.",
+                        "Data survives the loss of any 3 disks or any 1 host.",
+                        "Writes continue after the loss of any 2 disks or any 1 host.");
+        assertThat(Protection.of(map(hosts(1, 1))).lines()).contains("Writes need every disk.");
+        assertThat(Protection.of(map(hosts(1))).lines().getLast()).contains("no redundancy");
+        assertThat(Protection.of(map(hosts(4)), List.of(RedundancyScheme.reedSolomon(1, 0))).lines())
+                .anyMatch(line -> line.contains("no redundancy"));
+        assertThat(Protection.of(ClusterMap.EMPTY).lines()).containsExactly("There are no disks yet.");
+    }
+
+    @Test
+    void countsASharedFileSystemOnce() {
+        NodeLocation shared = new NodeLocation("dc", "r", "m0", "fs");
+        Protection protection = Protection.of(map(IntStream.range(0, 4).mapToObj(i -> disk(0, i, shared, DISK_BYTES)).toList()));
+        assertThat(protection.scheme()).isEqualTo("RS(2,2)");
+        assertThat(protection.rawBytes()).isEqualTo(DISK_BYTES);
+        assertThat(protection.usableBytes()).isCloseTo(DISK_BYTES / 2, within(10L));
+        assertThat(protection.lines().getLast()).contains("fail together");
+    }
+
+    /** Every subset of the disks is a possible placement. None may be cheaper than the choice. */
+    @Test
+    void noSchemeThatSurvivesAHostIsMoreEfficient() {
+        for (int round = 0; round < 40; round++) {
+            int size = 1 + random.nextInt(3);
+            int[] counts = random.ints(3 + random.nextInt(2), size, size + 2).limit(size == 3 ? 3 : 4).toArray();
+            List<NodeInfo> nodes = hosts(counts);
+            double best = 0;
+            for (int subset = 1; subset < 1 << nodes.size(); subset++) {
+                int fullest = 0;
+                int shift = 0;
+                for (int count : counts) {
+                    fullest = Math.max(fullest, Integer.bitCount(subset >> shift & ((1 << count) - 1)));
+                    shift += count;
+                }
+                int total = Integer.bitCount(subset);
+                best = Math.max(best, (double) (total - fullest - 1) / total);
+            }
+            RedundancyScheme scheme = StandardClass.of(map(nodes)).scheme();
+            assertThat((double) scheme.dataShards() / scheme.totalShards()).as(Arrays.toString(counts)).isEqualTo(best);
+        }
+    }
+
+    @Test
+    void everyPlacementSurvivesWhatIsPromised() {
+        for (int round = 0; round < 150; round++) {
+            List<NodeInfo> nodes = randomCluster();
+            ClusterMap map = map(nodes);
+            StorageClass standard = StandardClass.of(map);
+            RedundancyScheme scheme = standard.scheme();
+            Protection protection = Protection.of(map);
+            int hostCount = protection.of(FailureDomain.HOST).count();
+            if (hostCount >= 2) {
+                assertThat(protection.of(FailureDomain.HOST).dataSurvives()).as("%s", map).isPositive();
+            }
+            for (Protection.Domains domains : protection.domains()) {
+                FailureDomain kind = domains.kind();
+                if (domains.count() >= 3 && (kind.compareTo(FailureDomain.HOST) >= 0 || !standard.equals(StorageClass.STANDARD))) {
+                    assertThat(domains.dataSurvives()).as("%s of %s", kind, map).isPositive();
+                    assertThat(domains.writesSurvive()).as("%s of %s", kind, map).isPositive();
+                }
+                List<NodeInfo> placed = choose(map, standard).nodes();
+                assertThat(placed).doesNotHaveDuplicates().hasSize(scheme.totalShards());
+                long lost = placed.stream().collect(Collectors.groupingBy(kind::nameOf, Collectors.counting())).values().stream()
+                        .sorted(Comparator.reverseOrder()).limit(domains.dataSurvives()).mapToLong(count -> count).sum();
+                assertThat(lost).as("%s of %s", kind, map).isLessThanOrEqualTo(scheme.parityShards());
+
+                List<String> names = new ArrayList<>(nodes.stream().map(kind::nameOf).distinct().toList());
+                Collections.shuffle(names, random);
+                List<String> down = names.subList(0, domains.writesSurvive());
+                ClusterMap degraded = map(nodes.stream().map(n -> down.contains(kind.nameOf(n)) ? with(n, NodeHealth.FAILED, null) : n).toList());
+                assertThat(StandardClass.of(degraded)).isEqualTo(standard);
+                assertThat(storable(choose(degraded, standard))).as("%s without %s", map, down).isGreaterThanOrEqualTo(scheme.writeQuorum());
+            }
+        }
+    }
+
+    private List<NodeInfo> randomCluster() {
+        List<NodeInfo> nodes = new ArrayList<>();
+        int datacenters = random.nextBoolean() ? 1 : 1 + random.nextInt(4);
+        int racks = random.nextBoolean() ? 1 : 1 + random.nextInt(3);
+        for (int host = 1 + random.nextInt(7); host > 0; host--) {
+            var location = new NodeLocation("dc" + random.nextInt(datacenters), "r" + random.nextInt(racks), "m" + host, "");
+            for (int disk = 1 + random.nextInt(6); disk > 0; disk--) {
+                nodes.add(disk(host, disk, location, DISK_BYTES * (1 + random.nextInt(8))));
+            }
+        }
+        return nodes;
+    }
+
+    private PlacementChoice.Chosen choose(ClusterMap map, StorageClass storageClass) {
+        ChunkId chunk = new ChunkId(new StreamId(new UUID(random.nextLong(), random.nextLong())), 0);
+        return (PlacementChoice.Chosen) Placement.over(map).choose(chunk, storageClass);
+    }
+
+    /** Returns the shards that a writer can store: on any accepting node, within the host limit. */
+    private static long storable(PlacementChoice.Chosen chosen) {
+        return Stream.concat(chosen.nodes().stream(), chosen.alternates().stream())
+                .filter(node -> node.health().acceptsShards())
+                .collect(Collectors.groupingBy(FailureDomain.HOST::nameOf, Collectors.counting()))
+                .values().stream().mapToLong(count -> Math.min(count, chosen.limits().host())).sum();
+    }
+}
