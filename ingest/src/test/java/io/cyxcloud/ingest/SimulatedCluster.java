@@ -107,8 +107,6 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     private final Random random;
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
 
-    
-
     /** Simulates only the event log and the directory, for use with real nodes. */
     SimulatedCluster(List<NodeInfo> nodes, Random random) {
         this.random = random;

@@ -46,7 +46,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SmallClusterTest {
     private static final long MEMORY = 64L << 20;
     private static final int NEVER_MS = 600_000;
-    private static final StreamOrigin ORIGIN = new StreamOrigin("b", "k", null, 0, Map.of(), Map.of(), Map.of(), null);
+    private static final StreamOrigin ORIGIN =
+            new StreamOrigin("b", "k", null, 0, Map.of(), Map.of(), Map.of(), null);
 
     @TempDir private Path directory;
     private final Random random = new Random(Seeds.next());
@@ -55,8 +56,26 @@ class SmallClusterTest {
 
     @BeforeEach
     void open() throws IOException {
-        var config = new IngestConfig(new ChunkSizing.Fixed(2 << 20), 0, MEMORY, 2, 2, NEVER_MS, NEVER_MS, NEVER_MS, NEVER_MS, NEVER_MS);
-        path = new DataPath(config, cluster, cluster, FileKeyProvider.open(directory.resolve("kek")), cluster, "gateway");
+        var config =
+                new IngestConfig(
+                        new ChunkSizing.Fixed(2 << 20),
+                        0,
+                        MEMORY,
+                        2,
+                        2,
+                        NEVER_MS,
+                        NEVER_MS,
+                        NEVER_MS,
+                        NEVER_MS,
+                        NEVER_MS);
+        path =
+                new DataPath(
+                        config,
+                        cluster,
+                        cluster,
+                        FileKeyProvider.open(directory.resolve("kek")),
+                        cluster,
+                        "gateway");
     }
 
     @AfterEach
@@ -68,14 +87,23 @@ class SmallClusterTest {
     }
 
     private void awaitIdle() {
-        await().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofMinutes(1)).until(() -> path.freeBytes() == MEMORY);
+        await().pollInterval(Duration.ofMillis(5))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> path.freeBytes() == MEMORY);
     }
 
     /** Adds one node per letter, on the host of that name. A dash is a node without a host name. */
     private void layout(String hosts, int k, int m) {
-        for (char host : hosts.toCharArray()) {
+        for (int i = 0; i < hosts.length(); i++) {
+            char host = hosts.charAt(i);
             var location = new NodeLocation("dc", "r", host == '-' ? "" : "" + host, "");
-            cluster.nodes.add(new NodeInfo(node(cluster.nodes.size()), location, new NodeEndpoint("h", 1), 1, NodeHealth.HEALTHY));
+            cluster.nodes.add(
+                    new NodeInfo(
+                            node(cluster.nodes.size()),
+                            location,
+                            new NodeEndpoint("h", 1),
+                            1,
+                            NodeHealth.HEALTHY));
         }
         cluster.standardScheme = RedundancyScheme.reedSolomon(k, m);
         cluster.perHostMax = Math.max(1, m - 1);
@@ -110,7 +138,13 @@ class SmallClusterTest {
     }
 
     private StreamManifest write(byte[] body, Runnable beforeRead) throws IOException {
-        return path.writer().withOrigin(ORIGIN).write(new StreamId(UUID.randomUUID()), StorageClass.STANDARD, source(body, beforeRead), body.length);
+        return path.writer()
+                .withOrigin(ORIGIN)
+                .write(
+                        new StreamId(UUID.randomUUID()),
+                        StorageClass.STANDARD,
+                        source(body, beforeRead),
+                        body.length);
     }
 
     @ParameterizedTest
@@ -118,16 +152,27 @@ class SmallClusterTest {
     void readsStreamsAndPacksWithoutAllParity(int k, int m) throws IOException {
         layout("-".repeat(k + m), k, m);
         byte[] small = bytes(1 + random.nextInt(200_000));
-        ObjectBody.Packed packed = Objects.requireNonNull(path.packedBodies().withOrigin(ORIGIN).tryStore(StorageClass.STANDARD, source(small, () -> {}), small.length));
+        ObjectBody.Packed packed =
+                Objects.requireNonNull(
+                        path.packedBodies()
+                                .withOrigin(ORIGIN)
+                                .tryStore(
+                                        StorageClass.STANDARD,
+                                        source(small, () -> {}),
+                                        small.length));
         byte[] body = bytes((3 << 20) + random.nextInt(200_000));
         // The cluster grows during the upload.
-        StreamManifest stream = write(body, () -> cluster.standardScheme = RedundancyScheme.RS_10_4);
+        StreamManifest stream =
+                write(body, () -> cluster.standardScheme = RedundancyScheme.RS_10_4);
         awaitIdle();
         List<ChunkLocation> chunks = cluster.locate(stream.stream(), 0, 2);
-        assertThat(chunks).extracting(ChunkLocation::scheme).containsOnly(RedundancyScheme.reedSolomon(k, m));
+        assertThat(chunks)
+                .extracting(ChunkLocation::scheme)
+                .containsOnly(RedundancyScheme.reedSolomon(k, m));
         assertThat(packed.shape().scheme()).isEqualTo(RedundancyScheme.reedSolomon(k, m));
 
-        cluster.randomNodes(m).forEach(node -> cluster.faults.put(node.id(), SimulatedCluster.Fault.DOWN));
+        cluster.randomNodes(m)
+                .forEach(node -> cluster.faults.put(node.id(), SimulatedCluster.Fault.DOWN));
         for (int from : new int[] {0, random.nextInt(body.length)}) {
             ByteBuffer out = ByteBuffer.allocate(body.length - from);
             path.reader().read(List.of(stream), from, out.capacity(), sink(out));
@@ -141,13 +186,21 @@ class SmallClusterTest {
         ChunkLocation pack = cluster.locate(packed.pack(), 0, 1).getFirst();
         cluster.faults.clear();
         for (int guess = k; guess <= k + Math.min(m, 2); guess++) {
-                assertThat(path.labels().read(as(chunks.getLast(), guess)).isPresent()).isEqualTo(guess == k);
-                assertThat(path.packs().index(as(pack, guess)).isPresent()).isEqualTo(guess == k);
+            assertThat(path.labels().read(as(chunks.getLast(), guess)).isPresent())
+                    .isEqualTo(guess == k);
+            assertThat(path.packs().index(as(pack, guess)).isPresent()).isEqualTo(guess == k);
         }
     }
 
     private static ChunkLocation as(ChunkLocation chunk, int k) {
-        return new ChunkLocation(chunk.chunk(), chunk.storageClass(), RedundancyScheme.reedSolomon(k, 10), k * chunk.shardSizeBytes(), chunk.shardSizeBytes(), chunk.shards(), chunk.health());
+        return new ChunkLocation(
+                chunk.chunk(),
+                chunk.storageClass(),
+                RedundancyScheme.reedSolomon(k, 10),
+                k * chunk.shardSizeBytes(),
+                chunk.shardSizeBytes(),
+                chunk.shards(),
+                chunk.health());
     }
 
     @Test
@@ -158,11 +211,15 @@ class SmallClusterTest {
         var _ = write(bytes(1_000), () -> {});
         awaitIdle();
         await().until(() -> cluster.placements.size() == 2);
-        assertThat(cluster.placements.getLast()).isInstanceOfSatisfying(PlacementEvent.ShardRedirected.class, moved -> assertThat(moved.to()).isEqualTo(node(7)));
+        assertThat(cluster.placements.getLast())
+                .isInstanceOfSatisfying(
+                        PlacementEvent.ShardRedirected.class,
+                        moved -> assertThat(moved.to()).isEqualTo(node(7)));
 
         cluster.faults.put(node(7), SimulatedCluster.Fault.KNOWN_DOWN);
         cluster.faults.put(node(3), SimulatedCluster.Fault.KNOWN_DOWN);
-        assertThatThrownBy(() -> path.writer().requireWritable(StorageClass.STANDARD)).isInstanceOf(IngestException.class);
+        assertThatThrownBy(() -> path.writer().requireWritable(StorageClass.STANDARD))
+                .isInstanceOf(IngestException.class);
     }
 
     /** Neither the grace period nor a request timeout would end these writes. */

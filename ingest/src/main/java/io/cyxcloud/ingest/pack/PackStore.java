@@ -130,10 +130,17 @@ public final class PackStore {
         if (length <= 0 || length > footerAt) {
             return Optional.empty();
         }
-        PackIndex index = reader.<PackIndex>read(location, footerAt - length, length, bytes -> decryptIndex(location, bytes, 0, length));
+        PackIndex index =
+                reader.<PackIndex>read(
+                        location,
+                        footerAt - length,
+                        length,
+                        bytes -> decryptIndex(location, bytes, 0, length));
         // Under another k, a shard that ends with the footer can pass for the last data shard.
         int paddingBytes = footerAt - length - entriesBytes(index);
-        return paddingBytes >= 0 && paddingBytes < location.scheme().dataShards() ? Optional.of(index) : Optional.empty();
+        return paddingBytes >= 0 && paddingBytes < location.scheme().dataShards()
+                ? Optional.of(index)
+                : Optional.empty();
     }
 
     /**
@@ -183,7 +190,9 @@ public final class PackStore {
     }
 
     private static int entriesBytes(PackIndex index) {
-        return index.labels().stream().mapToInt(label -> EntryCipher.encryptedBytes(label.lengthBytes())).sum();
+        return index.labels().stream()
+                .mapToInt(label -> EntryCipher.encryptedBytes(label.lengthBytes()))
+                .sum();
     }
 
     private static int entriesCrc(ChunkPieces pack, int entriesBytes) {

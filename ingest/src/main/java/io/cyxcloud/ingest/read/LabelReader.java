@@ -59,7 +59,10 @@ public final class LabelReader {
         }
         // Under another k, a shard that ends with the footer can pass for the last data shard.
         int plainBytes = Math.clamp(footer.plainBytes(), 1, ChunkPlan.CHUNK_SIZE_BYTES_MAX);
- long chunkBytes = (long) new ChunkGeometry(plainBytes).encryptedBytes() + footer.labelBytes() + LabelFooter.BYTES;
+        long chunkBytes =
+                (long) new ChunkGeometry(plainBytes).encryptedBytes()
+                        + footer.labelBytes()
+                        + LabelFooter.BYTES;
         if (Math.ceilDiv(chunkBytes, location.scheme().dataShards()) != location.shardSizeBytes()) {
             return Optional.empty();
         }

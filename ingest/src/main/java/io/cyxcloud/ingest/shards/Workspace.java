@@ -81,9 +81,7 @@ public final class Workspace {
         return pool.allocator().directBuffer(capacity, capacity);
     }
 
-    /**
-     * Returns the cached erasure code of a scheme. The number of schemes bounds the cache.
-     */
+    /** Returns the cached erasure code of a scheme. The number of schemes bounds the cache. */
     public ErasureCode code(RedundancyScheme scheme) {
         return codes.computeIfAbsent(
                 scheme, requested -> ErasureCode.of(requested.family(), coder));

@@ -40,7 +40,8 @@ final class HostQuorum {
         return isPending(stored, expected, scheme);
     }
 
-    static boolean isPending(List<NodeInfo> stored, List<NodeInfo> expected, RedundancyScheme scheme) {
+    static boolean isPending(
+            List<NodeInfo> stored, List<NodeInfo> expected, RedundancyScheme scheme) {
         List<NodeInfo> all = new ArrayList<>(stored);
         all.addAll(expected);
         return !survivesHostLoss(stored, scheme) && survivesHostLoss(all, scheme);
@@ -56,7 +57,8 @@ final class HostQuorum {
     }
 
     private static boolean isDown(ShardPush push, ChunkDirectory directory) {
-        return push.backlog.isStalled() || push.backlog.isSilent()
+        return push.backlog.isStalled()
+                || push.backlog.isSilent()
                 || directory
                         .node(push.node.id())
                         .filter(node -> node.health().isResponsive())

@@ -22,12 +22,12 @@ final class NodeBacklog {
 
     private final long bytesMax;
     private final long graceNanos;
- private final long silenceNanosMax;
+    private final long silenceNanosMax;
     private volatile long bytes;
     private volatile boolean stalled;
     private volatile boolean progressed;
     private volatile long silentNanos;
- private boolean awaited;
+    private boolean awaited;
     private long lastTickNanos;
     private long waitedNanos;
 
@@ -67,12 +67,12 @@ final class NodeBacklog {
      */
     void requestEnded(long addedBytes, boolean consumed) {
         if (bytes == 0 && silentNanos == 0) {
- return;
- }
- synchronized (this) {
- if (consumed) {
- silentNanos = 0;
- }
+            return;
+        }
+        synchronized (this) {
+            if (consumed) {
+                silentNanos = 0;
+            }
             bytes -= addedBytes;
             if (bytes == 0 || (consumed && bytes <= bytesMax)) {
                 progressed = false;
@@ -93,8 +93,8 @@ final class NodeBacklog {
         if (bytes > 0) {
             long nowNanos = System.nanoTime();
             long tickNanos = awaited ? Math.min(nowNanos - lastTickNanos, TICK_NANOS_MAX) : 0;
- waitedNanos += tickNanos;
- silentNanos = Math.min(silenceNanosMax, silentNanos + tickNanos);
+            waitedNanos += tickNanos;
+            silentNanos = Math.min(silenceNanosMax, silentNanos + tickNanos);
             awaited = true;
             lastTickNanos = nowNanos;
             stalled = waitedNanos >= graceNanos || isSilent();

@@ -123,7 +123,9 @@ public final class PipelinedWriter implements StreamWriter {
 
     /** The last MiB of the largest shard is room for the tags and the label. */
     private static int chunkSizeBytesMax(StorageClass storageClass) {
-        long bytes = (ShardLimits.SHARD_SIZE_BYTES_MAX - (1L << 20)) * storageClass.scheme().dataShards();
+        long bytes =
+                (ShardLimits.SHARD_SIZE_BYTES_MAX - (1L << 20))
+                        * storageClass.scheme().dataShards();
         return Integer.highestOneBit((int) Math.min(bytes, ChunkPlan.CHUNK_SIZE_BYTES_MAX));
     }
 

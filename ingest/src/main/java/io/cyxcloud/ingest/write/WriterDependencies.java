@@ -42,6 +42,7 @@ record WriterDependencies(
         }
         long bytesMax = config.bytesInFlightMax() / BACKLOG_BUDGET_DIVISOR;
         long silenceMsMax = node.location().host().isEmpty() ? Long.MAX_VALUE : HOST_SILENCE_MS_MAX;
- return backlogs.computeIfAbsent(node.id(), _ -> new NodeBacklog(bytesMax, config.stallGraceMs(), silenceMsMax));
+        return backlogs.computeIfAbsent(
+                node.id(), _ -> new NodeBacklog(bytesMax, config.stallGraceMs(), silenceMsMax));
     }
 }

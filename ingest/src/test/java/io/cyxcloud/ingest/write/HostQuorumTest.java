@@ -18,7 +18,13 @@ class HostQuorumTest {
     /** Returns one node per letter, on the host of that name. */
     private static List<NodeInfo> on(String hosts) {
         return IntStream.range(0, hosts.length())
-                .mapToObj(i -> new NodeInfo(new NodeId("n" + i), new NodeLocation("dc", "r", hosts.substring(i, i + 1), ""), new NodeEndpoint("h", 1), 1, NodeHealth.HEALTHY))
+                .mapToObj(i ->
+                        new NodeInfo(
+                                new NodeId("n" + i),
+                                new NodeLocation("dc", "r", hosts.substring(i, i + 1), ""),
+                                new NodeEndpoint("h", 1),
+                                1,
+                                NodeHealth.HEALTHY))
                 .toList();
     }
 

@@ -90,9 +90,15 @@ public final class RepairCluster {
      */
     public boolean unblocksRepairsOf(RepairCluster earlier) {
         return nodes.values().stream()
-                .anyMatch(node -> node.health().acceptsShards()
-                        ? earlier.node(node.id()).filter(old -> old.health().acceptsShards()).isEmpty()
-                        : isGone(node) && earlier.node(node.id()).filter(RepairCluster::isGone).isEmpty());
+                .anyMatch(node ->
+                        node.health().acceptsShards()
+                                ? earlier.node(node.id())
+                                        .filter(old -> old.health().acceptsShards())
+                                        .isEmpty()
+                                : isGone(node)
+                                        && earlier.node(node.id())
+                                                .filter(RepairCluster::isGone)
+                                                .isEmpty());
     }
 
     private static boolean isGone(NodeInfo node) {

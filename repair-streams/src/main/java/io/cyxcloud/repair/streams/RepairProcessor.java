@@ -101,7 +101,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         releaseReservations();
         stopTicks();
         rowCount = 0;
- wakeFrom = RepairTable.FIRST; // The map may have changed while no task ran.
+        wakeFrom = RepairTable.FIRST; // The map may have changed while no task ran.
         table.forEach((chunk, row) -> resume(chunk, row, taskContext.currentSystemTimeMs()));
     }
 
@@ -192,12 +192,16 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         ClusterMap now = map.get();
         if (now.epoch() != cluster.epoch()) {
             RepairCluster next = RepairCluster.over(now);
- wakeFrom = next.unblocksRepairsOf(cluster) ? RepairTable.FIRST : wakeFrom;
- cluster = next;
- }
- if (wakeFrom != null) {
- wakeFrom = table.forEach(wakeFrom, DECISIONS_PER_TICK_MAX, (chunk, row) -> wake(chunk, row, nowMs));
- }
+            wakeFrom = next.unblocksRepairsOf(cluster) ? RepairTable.FIRST : wakeFrom;
+            cluster = next;
+        }
+        if (wakeFrom != null) {
+            wakeFrom =
+                    table.forEach(
+                            wakeFrom,
+                            DECISIONS_PER_TICK_MAX,
+                            (chunk, row) -> wake(chunk, row, nowMs));
+        }
         expireLeases(nowMs); // first, because expired commands may hold the whole budget
         scheduleDue(nowMs, DECISIONS_PER_TICK_MAX);
         if (rowCount == 0) {

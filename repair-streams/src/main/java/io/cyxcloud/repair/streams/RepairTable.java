@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RepairTable {
     /** The chunk with the lowest key. */
- static final ChunkId FIRST = new ChunkId(new StreamId(new UUID(0, 0)), 0);
+    static final ChunkId FIRST = new ChunkId(new StreamId(new UUID(0, 0)), 0);
 
- private static final AvroCodec<RepairRow> ROW = AvroCodec.strict(RepairRow.class);
+    private static final AvroCodec<RepairRow> ROW = AvroCodec.strict(RepairRow.class);
     private static final byte CHUNK = 'c';
     private static final byte DUE = 'd';
     private static final int CHUNK_BYTES = 20;

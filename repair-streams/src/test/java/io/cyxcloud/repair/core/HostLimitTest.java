@@ -37,15 +37,34 @@ class HostLimitTest {
 
     /** The letter of a node's name is its host. */
     private static ClusterMap map(String failed) {
-        return new ClusterMap(1, Stream.of("a1", "a2", "b1", "c1", "d1", "d2")
-                .map(id -> new NodeInfo(new NodeId(id), new NodeLocation("dc", "r", id.substring(0, 1), ""), new NodeEndpoint("h", 1), 1L << 40, failed.contains(id) ? NodeHealth.FAILED : NodeHealth.HEALTHY))
-                .toList());
+        return new ClusterMap(
+                1,
+                Stream.of("a1", "a2", "b1", "c1", "d1", "d2")
+                        .map(id ->
+                                new NodeInfo(
+                                        new NodeId(id),
+                                        new NodeLocation("dc", "r", id.substring(0, 1), ""),
+                                        new NodeEndpoint("h", 1),
+                                        1L << 40,
+                                        failed.contains(id)
+                                                ? NodeHealth.FAILED
+                                                : NodeHealth.HEALTHY))
+                        .toList());
     }
 
     private static List<ShardTarget> targets(String failed) {
         List<String> nodes = List.of("a1", "b1", "c1", "d1");
-        List<ShardHolder> holders = IntStream.range(0, 4).mapToObj(i -> new ShardHolder(i, new NodeId(nodes.get(i)), true, ShardState.STORED)).toList();
-        return RepairTargets.ofMissing(CHUNK, new ChunkLayout("STANDARD", SCHEME, 100, holders), List.of(3), RepairCluster.over(map(failed)))
+        List<ShardHolder> holders =
+                IntStream.range(0, 4)
+                        .mapToObj(i ->
+                                new ShardHolder(
+                                        i, new NodeId(nodes.get(i)), true, ShardState.STORED))
+                        .toList();
+        return RepairTargets.ofMissing(
+                        CHUNK,
+                        new ChunkLayout("STANDARD", SCHEME, 100, holders),
+                        List.of(3),
+                        RepairCluster.over(map(failed)))
                 .choose(List.of(3), List.of(), _ -> true, false);
     }
 
@@ -58,13 +77,35 @@ class HostLimitTest {
     @Test
     void aShardLeavesACrowdedHost() {
         List<String> nodes = List.of("a1", "a2", "b1", "d1");
-        List<ShardLocation> shards = IntStream.range(0, 4).mapToObj(i -> new ShardLocation(i, new NodeId(nodes.get(i)), true)).toList();
+        List<ShardLocation> shards =
+                IntStream.range(0, 4)
+                        .mapToObj(i -> new ShardLocation(i, new NodeId(nodes.get(i)), true))
+                        .toList();
         ClusterMap map = map("");
-        RebalanceDecision decision = RebalanceDecider.decide(
-                new ChunkLocation(CHUNK, "STANDARD", SCHEME, 200, 100, shards, new ChunkHealth(List.of(), 4)),
-                RepairCluster.over(map),
-                ClusterBalance.of(map, map.nodes().stream().collect(Collectors.toMap(NodeInfo::id, _ -> 0L))),
-                new MoveRateLimiter(1L << 40, 1L << 40), BalanceLimits.DEFAULT, false);
-        assertThat(decision).isEqualTo(new RebalanceDecision.Move(0, new NodeId("a1"), new NodeId("c1"), RebalanceDecision.Reason.CROWDED_DOMAIN));
+        RebalanceDecision decision =
+                RebalanceDecider.decide(
+                        new ChunkLocation(
+                                CHUNK,
+                                "STANDARD",
+                                SCHEME,
+                                200,
+                                100,
+                                shards,
+                                new ChunkHealth(List.of(), 4)),
+                        RepairCluster.over(map),
+                        ClusterBalance.of(
+                                map,
+                                map.nodes().stream()
+                                        .collect(Collectors.toMap(NodeInfo::id, _ -> 0L))),
+                        new MoveRateLimiter(1L << 40, 1L << 40),
+                        BalanceLimits.DEFAULT,
+                        false);
+        assertThat(decision)
+                .isEqualTo(
+                        new RebalanceDecision.Move(
+                                0,
+                                new NodeId("a1"),
+                                new NodeId("c1"),
+                                RebalanceDecision.Reason.CROWDED_DOMAIN));
     }
 }

@@ -69,7 +69,7 @@ class RepairTopologyTest {
     @TempDir private Path directory;
     private final RepairLoad load = new RepairLoad(new RepairBudget(3, 3, 1 << 20, 1 << 20));
     private ClusterMap map = map();
- private TopologyTestDriver driver;
+    private TopologyTestDriver driver;
     private TestInputTopic<byte[], byte[]> chunkEvents;
     private TestInputTopic<byte[], byte[]> outcomes;
     private TestOutputTopic<byte[], byte[]> commands;

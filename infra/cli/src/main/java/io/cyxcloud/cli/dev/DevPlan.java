@@ -55,7 +55,7 @@ final class DevPlan {
                         .set("broker.host", "127.0.0.1", ORIGIN)
                         .set("placement.host", "127.0.0.1", ORIGIN)
                         .set("cluster.nodesMin", String.valueOf(ports.nodes().size()), ORIGIN)
-.set("placement.query", ports.queryServers(), ORIGIN)
+                        .set("placement.query", ports.queryServers(), ORIGIN)
                         .set("placement.standbys", standbys(ports), ORIGIN)
                         .set("repair.dataDir", directory.state("repair").toString(), ORIGIN)
                         .set("gateway.credentials", directory.credentials().toString(), ORIGIN)

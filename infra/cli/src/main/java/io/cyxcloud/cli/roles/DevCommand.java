@@ -36,7 +36,7 @@ public final class DevCommand implements Callable<Integer> {
             paramLabel = "N",
             description =
                     "Number of storage nodes, spread over four datacenters: 1 to 200."
- + " Can only be increased once there is data. Default: 14.")
+                            + " Can only be increased once there is data. Default: 14.")
     private @Nullable String nodes;
 
     @Option(
@@ -141,7 +141,10 @@ public final class DevCommand implements Callable<Integer> {
         String endpoint = scheme + "://127.0.0.1:" + cluster.ports().gateway();
         print(
                 "CyxCloud: %d storage nodes in %d datacenters, data in %s"
-                        .formatted(dev.nodes(), Math.min(dev.nodes(), dev.datacenters()), dev.dataDir()));
+                        .formatted(
+                                dev.nodes(),
+                                Math.min(dev.nodes(), dev.datacenters()),
+                                dev.dataDir()));
         for (int port : cluster.ports().gateways()) {
             print("  endpoint    " + scheme + "://127.0.0.1:" + port);
         }

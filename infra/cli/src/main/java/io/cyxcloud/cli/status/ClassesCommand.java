@@ -28,7 +28,9 @@ public final class ClassesCommand implements Callable<Integer> {
     /** A storage class and its fault tolerance. */
     record ClassRow(String name, String scheme, FaultTolerance survives) {
         static List<ClassRow> of(ClusterMap map, List<StorageClass> classes) {
-            return classes.stream().map(named -> StandardClass.fit(map, named)).map(rules ->
+            return classes.stream()
+                    .map(named -> StandardClass.fit(map, named))
+                    .map(rules ->
                             new ClassRow(
                                     rules.label(),
                                     rules.scheme().family().label(),
@@ -57,9 +59,9 @@ public final class ClassesCommand implements Callable<Integer> {
         out.append(padded("class", width))
                 .append(
                         "scheme       any nodes  any hosts  any racks  any datacenters  most in a"
- + " datacenter\n");
+                                + " datacenter\n");
         for (StorageClass named : classes) {
- StorageClass rules = StandardClass.fit(map, named);
+            StorageClass rules = StandardClass.fit(map, named);
             FaultTolerance survival = FaultTolerance.of(map, rules);
             String scheme = rules.scheme().family().label();
             out.append(padded(rules.label(), width))
@@ -69,7 +71,8 @@ public final class ClassesCommand implements Callable<Integer> {
                                             Locale.ROOT,
                                             "%-12s %-10d %-10d %-10d %-16d %d of %d%n",
                                             scheme,
-                                            survival.nodes(), survival.hosts(),
+                                            survival.nodes(),
+                                            survival.hosts(),
                                             survival.racks(),
                                             survival.datacenters(),
                                             survival.datacenterShardsMax(),

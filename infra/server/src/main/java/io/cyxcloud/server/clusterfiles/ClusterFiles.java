@@ -79,7 +79,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
     private final NodeFiles nodeFiles;
     private final OrphanStreams orphans;
     private final StreamWriter writer;
- private final int nodesMin;
+    private final int nodesMin;
 
     private interface Call<T> {
         T run() throws IOException;
@@ -90,9 +90,10 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
             ClusterView cluster,
             DataPathLog log,
             ShardClient client,
-            KeyRing keys, int nodesMin) {
- this.nodesMin = nodesMin;
- this.metadata = metadata;
+            KeyRing keys,
+            int nodesMin) {
+        this.nodesMin = nodesMin;
+        this.metadata = metadata;
         this.cluster = cluster;
         this.log = log;
         this.client = client;
@@ -126,7 +127,8 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
                 context.cluster(),
                 DataPathLog.of(context.foregroundLog()),
                 context.shardClient(config),
-                context.keys(config), config.cluster().nodesMin());
+                context.keys(config),
+                config.cluster().nodesMin());
     }
 
     /** Returns the same files as a recovery would see them. The view needs no closing. */
@@ -194,12 +196,18 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
      */
     public List<String> outdated() throws IOException {
         StorageClass current = cluster.fit(StorageClass.STANDARD);
-        return call("list files", () -> objects("", object -> object).stream()
-                .filter(object -> FileStreamIds.storageClass(StreamId.parse(object.etag()))
-                        .filter(stored -> stored.isStandard() && !stored.equals(current))
-                        .isPresent())
-                .map(ListedObject::key)
-                .toList());
+        return call(
+                "list files",
+                () ->
+                        objects("", object -> object).stream()
+                                .filter(object ->
+                                        FileStreamIds.storageClass(StreamId.parse(object.etag()))
+                                                .filter(stored ->
+                                                        stored.isStandard()
+                                                                && !stored.equals(current))
+                                                .isPresent())
+                                .map(ListedObject::key)
+                                .toList());
     }
 
     /** Returns a file's wrapped data key, which names the master key version that it needs. */
@@ -338,12 +346,16 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
     private StorageClass writableClass() throws IOException {
         IngestException failure = null;
         for (StorageClass named : FileStreamIds.CLASSES) {
- try {
- StorageClass storageClass = PlacedChunkDirectory.fit(cluster, named, nodesMin);
- writer.requireWritable(storageClass);
+            try {
+                StorageClass storageClass = PlacedChunkDirectory.fit(cluster, named, nodesMin);
+                writer.requireWritable(storageClass);
                 return storageClass;
             } catch (IngestException e) {
-                failure = failure == null || named.isStandard() ? e : failure; } } throw new IOException("cannot write the log's backup, because no storage class fits the cluster. Start or"
+                failure = failure == null || named.isStandard() ? e : failure;
+            }
+        }
+        throw new IOException(
+                "cannot write the log's backup, because no storage class fits the cluster. Start or"
                         + " add storage nodes. "
                         + Objects.requireNonNull(failure).getMessage(),
                 failure);

@@ -24,8 +24,8 @@ import java.util.UUID;
  *
  * <p>For {@code logs/LOG/steps/1.json}, the fields are the leading bits of the SHA-256 of {@code
  * logs/}, of {@code logs/LOG/} and of the whole name. Hashes only narrow a search: the stream's
- * label has the name. The random bits separate writes of one name and choose the partition. k and m are
- * the scheme of STANDARD; if k is 0, m is the position of another class in {@link #CLASSES}.
+ * label has the name. The random bits separate writes of one name and choose the partition. k and m
+ * are the scheme of STANDARD; if k is 0, m is the position of another class in {@link #CLASSES}.
  */
 final class FileStreamIds {
     /** The classes of system files, most durable first. A class's position is stored in ids. */
@@ -41,7 +41,10 @@ final class FileStreamIds {
     static StreamId of(String name, StorageClass storageClass, long random) {
         UUID first = first(name);
         RedundancyScheme scheme = storageClass.scheme();
-        long code = storageClass.isStandard() ? scheme.dataShards() << 4 | scheme.parityShards() : CLASSES.indexOf(storageClass);
+        long code =
+                storageClass.isStandard()
+                        ? scheme.dataShards() << 4 | scheme.parityShards()
+                        : CLASSES.indexOf(storageClass);
         assert classOf((int) code).equals(Optional.of(storageClass));
         long tail = code << RANDOM_BITS | (random & mask(RANDOM_BITS));
         return new StreamId(
@@ -58,7 +61,8 @@ final class FileStreamIds {
         int k = code >>> 4;
         int m = code & 0xF;
         if (k > 0) {
-            return Optional.of(StorageClass.STANDARD.withScheme(RedundancyScheme.reedSolomon(k, m)));
+            return Optional.of(
+                    StorageClass.STANDARD.withScheme(RedundancyScheme.reedSolomon(k, m)));
         }
         return m < CLASSES.size() ? Optional.of(CLASSES.get(m)) : Optional.empty();
     }

@@ -40,8 +40,8 @@ import java.util.function.ToIntFunction;
  * the newest is used.
  *
  * <p>A result that depends on unreachable nodes is an {@link IOException}, and so is a wrong key
- * file. The exception is {@link #list} while a minority of the nodes is unreachable: it
- * omits a file whose nodes are all down, unless the view is {@link #exhaustive}.
+ * file. The exception is {@link #list} while a minority of the nodes is unreachable: it omits a
+ * file whose nodes are all down, unless the view is {@link #exhaustive}.
  */
 public final class NodeFiles implements BackupStore, AutoCloseable {
     private static final int LABEL_READS_MAX = 16;

@@ -175,7 +175,8 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     }
 
     /** Returns a chunk directory that assumes the given storage class for each stream. */
- public ChunkDirectory directory(Function<StreamId, StorageClass> classes) { return new Directory(classes);
+    public ChunkDirectory directory(Function<StreamId, StorageClass> classes) {
+        return new Directory(classes);
     }
 
     /** Returns the disks as nodes whose shards can be listed. */
@@ -277,7 +278,8 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
 
         private final Function<StreamId, StorageClass> classes;
 
- Directory(Function<StreamId, StorageClass> classes) { this.classes = classes;
+        Directory(Function<StreamId, StorageClass> classes) {
+            this.classes = classes;
         }
 
         @Override
@@ -292,7 +294,7 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
                         sizes.put(chunk, sizeBytes);
                     });
             StorageClass storageClass = classes.apply(stream);
- RedundancyScheme scheme = storageClass.scheme();
+            RedundancyScheme scheme = storageClass.scheme();
             return sizes.entrySet().stream()
                     .map(one ->
                             new ChunkLocation(

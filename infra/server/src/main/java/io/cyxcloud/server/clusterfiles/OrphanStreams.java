@@ -74,7 +74,9 @@ final class OrphanStreams {
         List<StreamShards> unknown =
                 all.streams().stream().filter(one -> !committed.contains(one.stream())).toList();
         NodeFiles.Writes writes =
-                files.writes(new RangeListing(unknown, all.nodeCount(), all.unreachable(), all.writeQuorum()));
+                files.writes(
+                        new RangeListing(
+                                unknown, all.nodeCount(), all.unreachable(), all.writeQuorum()));
         Set<String> names = new TreeSet<>();
         for (NodeFiles.Write write : writes.complete()) {
             if (write.name().startsWith(prefix) && obsolete.test(write.name())) {

@@ -30,7 +30,11 @@ import java.util.concurrent.ExecutionException;
  * @param unreachable the nodes whose listing failed, each with the reason
  * @param writeQuorum the lowest write quorum of a file that is written to these nodes now
  */
-record RangeListing(List<StreamShards> streams, int nodeCount, Map<NodeId, String> unreachable, int writeQuorum) {
+record RangeListing(
+        List<StreamShards> streams,
+        int nodeCount,
+        Map<NodeId, String> unreachable,
+        int writeQuorum) {
     /** About 250 MB of heap, or 350,000 files. */
     private static final int SHARDS_MAX = 5_000_000;
 
@@ -82,15 +86,19 @@ record RangeListing(List<StreamShards> streams, int nodeCount, Map<NodeId, Strin
                 pages.add(new Page(node, inventory.list(node, rest)));
             }
         }
-        return new RangeListing(List.copyOf(streams.values()), nodes.size(), unreachable, writeQuorum(nodes));
+        return new RangeListing(
+                List.copyOf(streams.values()), nodes.size(), unreachable, writeQuorum(nodes));
     }
 
     private static int writeQuorum(List<NodeInfo> nodes) {
-        ClusterMap map = new ClusterMap(0, nodes.stream().sorted(Comparator.comparing(NodeInfo::id)).toList());
+        ClusterMap map =
+                new ClusterMap(
+                        0, nodes.stream().sorted(Comparator.comparing(NodeInfo::id)).toList());
         // A recovery without a log knows only the number of nodes. It assumes three equal hosts.
-        int quorum = StandardClass.members(map).isEmpty()
-                ? Math.max(1, Math.ceilDiv(2 * nodes.size(), 3))
-                : StandardClass.of(map).scheme().writeQuorum();
+        int quorum =
+                StandardClass.members(map).isEmpty()
+                        ? Math.max(1, Math.ceilDiv(2 * nodes.size(), 3))
+                        : StandardClass.of(map).scheme().writeQuorum();
         return Math.min(quorum, StorageClass.COMPACT.scheme().writeQuorum());
     }
 
@@ -118,7 +126,7 @@ record RangeListing(List<StreamShards> streams, int nodeCount, Map<NodeId, Strin
 
     /**
      * Checks that every file has a shard on a node that responded, which is certain with fewer
- * unreachable nodes than a write quorum.
+     * unreachable nodes than a write quorum.
      */
     void requireCoverage() throws IOException {
         requireLikelyCoverage();

@@ -564,7 +564,7 @@ public record CyxConfig(
                     ByteSize nodeCapacity,
             @Doc(
                             "number of storage nodes, spread over the datacenters; can only be"
- + " increased once there is data")
+                                    + " increased once there is data")
                     @Default("14")
                     @Range(min = 1, max = 200)
                     int nodes,

@@ -116,7 +116,10 @@ final class GatewayRole {
             parts.add(
                     context.healthChecks()
                             .register(
-                                    RoleKind.GATEWAY.command(), () -> writeProblem(started.path().writer()).or(() -> readinessProblem(metadata))));
+                                    RoleKind.GATEWAY.command(),
+                                    () ->
+                                            writeProblem(started.path().writer())
+                                                    .or(() -> readinessProblem(metadata))));
             return parts;
         } catch (UncheckedIOException e) {
             // The message identifies the listen address or TLS file at fault.
@@ -161,7 +164,11 @@ final class GatewayRole {
         DataPath path =
                 new DataPath(
                         ingest(config.ingest()),
-                        new PlacedChunkDirectory(context.cluster(), metadata, config.cluster().nodesMin(), gate::admit),
+                        new PlacedChunkDirectory(
+                                context.cluster(),
+                                metadata,
+                                config.cluster().nodesMin(),
+                                gate::admit),
                         parts.add(UnreachableNodeReporter.wrap(nodes, context, RoleKind.GATEWAY)),
                         keys,
                         DataPathLog.of(context.foregroundLog()),

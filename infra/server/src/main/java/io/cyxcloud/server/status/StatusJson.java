@@ -35,7 +35,7 @@ public final class StatusJson {
                 .put("usedBytes", status.usedBytes())
                 .put("totalBytes", status.capacityBytes());
         json.set("protection", protection(status.protection()));
- RedundancySummary redundancy = status.redundancy();
+        RedundancySummary redundancy = status.redundancy();
         if (redundancy == null) {
             json.putNull("redundancy");
         } else {
@@ -110,7 +110,7 @@ public final class StatusJson {
                 .put("datacenter", node.info().location().datacenter())
                 .put("rack", node.info().location().rack())
                 .put("host", node.info().location().host())
-.put("endpoint", node.info().endpoint().toString())
+                .put("endpoint", node.info().endpoint().toString())
                 .put("health", node.info().health().name().toLowerCase(Locale.ROOT))
                 .put("capacityBytes", node.capacityBytes())
                 .put("usedBytes", node.usedBytes())
@@ -171,7 +171,7 @@ public final class StatusJson {
             for (ChunkCount level : one.levels()) {
                 levels.addObject()
                         .put("shards", level.shardCount())
-.put("available", level.availableCount())
+                        .put("available", level.availableCount())
                         .put("lossesSurvived", level.lossesSurvived())
                         .put("settling", level.settling())
                         .put("chunks", level.chunkCount())

@@ -27,7 +27,7 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
     private final ClusterView cluster;
     private final Metadata metadata;
     private final Runnable admission;
- private final UnaryOperator<StorageClass> fitting;
+    private final UnaryOperator<StorageClass> fitting;
 
     /** Creates a directory that writes every class with exactly the scheme that it is given. */
     public PlacedChunkDirectory(ClusterView cluster, Metadata metadata) {
@@ -40,12 +40,16 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
      * @param nodesMin see {@link #fit(ClusterView, StorageClass, int)}
      * @param admission runs before every write and every chunk; throws {@link IngestException}
      */
-    public PlacedChunkDirectory(ClusterView cluster, Metadata metadata, int nodesMin, Runnable admission) {
+    public PlacedChunkDirectory(
+            ClusterView cluster, Metadata metadata, int nodesMin, Runnable admission) {
         this(cluster, metadata, admission, requested -> fit(cluster, requested, nodesMin));
     }
 
     private PlacedChunkDirectory(
-            ClusterView cluster, Metadata metadata, Runnable admission, UnaryOperator<StorageClass> fitting) {
+            ClusterView cluster,
+            Metadata metadata,
+            Runnable admission,
+            UnaryOperator<StorageClass> fitting) {
         this.cluster = cluster;
         this.metadata = metadata;
         this.admission = admission;

@@ -72,7 +72,8 @@ final class NodeFilesTest {
 
         // Some files have no redundancy, so any node could hide one.
         nodes.down.add(nodes.nodes.getLast());
-        assertThatThrownBy(() -> files().exhaustive().list("logs/")).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> files().exhaustive().list("logs/"))
+                .isInstanceOf(IOException.class);
     }
 
     @Test

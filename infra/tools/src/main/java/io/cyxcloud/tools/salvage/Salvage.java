@@ -48,7 +48,7 @@ public final class Salvage implements AutoCloseable {
     private final NodeFiles backup;
     private final InlineBodies inlineBodies;
     private final StreamLabelScanner scanner;
- private final DataPath path;
+    private final DataPath path;
     private final Consumer<String> progress;
     private final List<ClientKey> customerKeys;
     private final LongAdder versions = new LongAdder();
@@ -92,7 +92,7 @@ public final class Salvage implements AutoCloseable {
     /** Restores the selected objects to the target. */
     public SalvageReport run(Selection selection, SalvageTarget target) throws IOException {
         progress.accept("reading stream labels on %d disks".formatted(disks.count()));
-        
+
         List<FoundStream> streams = scanner.run();
         try (LoggedObjects logged = LoggedObjects.read(backup, progress)) {
             List<FoundVersion> small = logged.versions();
@@ -187,8 +187,7 @@ public final class Salvage implements AutoCloseable {
     private void write(FoundVersion version, Packed body, Path file) throws IOException {
         IngestException failure = null;
         for (Packed copy : packed.copiesOf(body)) {
-            PackedBodies bodies =
-                    path.packedBodies().with(key(version));
+            PackedBodies bodies = path.packedBodies().with(key(version));
             try (FileChannel out =
                     FileChannel.open(
                             file,

@@ -34,25 +34,28 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the label of every stream and the index of every pack on the disks. No shard records its
- * erasure code, so the scanner tries every code. Uses about 1 KiB of memory per object
- * found. Not thread-safe.
+ * erasure code, so the scanner tries every code. Uses about 1 KiB of memory per object found. Not
+ * thread-safe.
  */
 final class StreamLabelScanner {
     /**
-     * One class per code, widest first. A Reed-Solomon shard depends only on k and its index, so the
-     * scheme with the most parity reads all schemes with the same k.
+     * One class per code, widest first. A Reed-Solomon shard depends only on k and its index, so
+     * the scheme with the most parity reads all schemes with the same k.
      */
     private static final List<StorageClass> CODINGS =
             Stream.concat(
-                            IntStream.iterate(StandardClass.DATA_SHARDS_MAX, k -> k >= 1, k -> k - 1)
-                                    .mapToObj(k -> RedundancyScheme.reedSolomon(k, StandardClass.PARITY_SHARDS_MAX))
+                            IntStream.iterate(
+                                            StandardClass.DATA_SHARDS_MAX, k -> k >= 1, k -> k - 1)
+                                    .mapToObj(k ->
+                                            RedundancyScheme.reedSolomon(
+                                                    k, StandardClass.PARITY_SHARDS_MAX))
                                     .map(StorageClass.STANDARD::withScheme),
                             Stream.of(StorageClass.LOCAL))
                     .toList();
 
     private final OfflineDisks disks;
     private final DataPath path;
- private final Map<StreamId, StorageClass> codings = new HashMap<>();
+    private final Map<StreamId, StorageClass> codings = new HashMap<>();
     private final Consumer<String> progress;
     private final List<FoundStream> found = new ArrayList<>();
     private final PackedVersions packed = new PackedVersions();
@@ -63,8 +66,16 @@ final class StreamLabelScanner {
 
     StreamLabelScanner(OfflineDisks disks, KeyRing keys, Consumer<String> progress) {
         this.disks = disks;
-        ChunkDirectory directory = disks.directory(stream -> codings.getOrDefault(stream, StorageClass.STANDARD));
- this.path = new DataPath(IngestConfig.DEFAULT, directory, disks, keys, DataPathLog.none(), "salvage");
+        ChunkDirectory directory =
+                disks.directory(stream -> codings.getOrDefault(stream, StorageClass.STANDARD));
+        this.path =
+                new DataPath(
+                        IngestConfig.DEFAULT,
+                        directory,
+                        disks,
+                        keys,
+                        DataPathLog.none(),
+                        "salvage");
         this.progress = progress;
     }
 
@@ -124,7 +135,7 @@ final class StreamLabelScanner {
 
     /** Reads the stream as a pack with the given code. Returns false if that yields no index. */
     private boolean inspectPack(ChunkLocation location) throws IOException {
- StreamId stream = location.chunk().stream();
+        StreamId stream = location.chunk().stream();
         PackIndex index;
         try {
             index = path.packs().index(location).orElse(null);
@@ -151,7 +162,10 @@ final class StreamLabelScanner {
 
     /** Reads the chunk's label assuming the given code. Returns null if that yields no label. */
     private @Nullable LabelledChunk read(ChunkLocation location) throws IOException {
- try { return path.labels().read(location).orElse(null); } catch (IngestException e) { report(location.chunk().stream(), e);
+        try {
+            return path.labels().read(location).orElse(null);
+        } catch (IngestException e) {
+            report(location.chunk().stream(), e);
             return null;
         }
     }

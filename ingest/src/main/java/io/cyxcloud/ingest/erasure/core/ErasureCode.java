@@ -22,7 +22,8 @@ public sealed interface ErasureCode permits ReedSolomon, LocalReconstruction, No
      */
     static ErasureCode of(CodeFamily family, Coder coder) {
         return switch (family) {
-            case ReedSolomonFamily(int k, int m) -> m == 0 ? new NoParity(k) : ReedSolomon.of(k, m, coder);
+            case ReedSolomonFamily(int k, int m) ->
+                    m == 0 ? new NoParity(k) : ReedSolomon.of(k, m, coder);
             case LocalGroups shape -> LocalReconstruction.of(shape, coder);
         };
     }

@@ -17,7 +17,8 @@ record NoParity(int dataShards) implements ErasureCode {
     }
 
     @Override
-    public void reconstruct(@Nullable MemorySegment[] shards, int[] requested, MemorySegment[] outputs) {
+    public void reconstruct(
+            @Nullable MemorySegment[] shards, int[] requested, MemorySegment[] outputs) {
         if (requested.length > 0) {
             throw new IllegalArgumentException("a shard cannot be reconstructed without parity");
         }

@@ -77,7 +77,7 @@ public final class ClusterView implements AutoCloseable {
     private synchronized void accept(ClusterMap read) {
         if (read.epoch() > map.epoch()) {
             placement = Placement.over(read); // First, so that it is never older than the map.
- map = read;
+            map = read;
             watchers.forEach(watcher -> watcher.accept(read));
         }
     }

@@ -30,10 +30,13 @@ public final class Readiness {
                 tail.drain((_, _, latest) -> map.set(latest));
                 int healthy = map.get().healthyCount() + map.get().fullCount();
                 int nodesMin = StandardClass.of(map.get()).scheme().writeQuorum();
- if (map.get().nodes().size() < nodeCount) {
-   return Optional.of("%d of %d nodes have joined".formatted(map.get().nodes().size(), nodeCount));
- }
- return healthy >= nodesMin ? Optional.empty()
+                if (map.get().nodes().size() < nodeCount) {
+                    return Optional.of(
+                            "%d of %d nodes have joined"
+                                    .formatted(map.get().nodes().size(), nodeCount));
+                }
+                return healthy >= nodesMin
+                        ? Optional.empty()
                         : Optional.of(
                                 "%d of %d nodes are healthy, %d are needed"
                                         .formatted(healthy, map.get().nodes().size(), nodesMin));

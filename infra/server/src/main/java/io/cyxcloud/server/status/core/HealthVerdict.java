@@ -134,7 +134,9 @@ public record HealthVerdict(State state, List<String> reasons) {
         long usable =
                 map.nodes().stream()
                         .filter(node -> node.health().acceptsShards())
-                        .collect(Collectors.groupingBy(FailureDomain.HOST::nameOf, Collectors.counting()))
+                        .collect(
+                                Collectors.groupingBy(
+                                        FailureDomain.HOST::nameOf, Collectors.counting()))
                         .values()
                         .stream()
                         .mapToLong(count -> Math.min(count, perHostMax))
@@ -143,7 +145,9 @@ public record HealthVerdict(State state, List<String> reasons) {
             critical.add(
                     "%d nodes accept shards: a write of class %s needs %d"
                                     .formatted(map.healthyCount(), standard.name(), needed)
-                            + (usable < map.healthyCount() ? ", with at most %d on one host".formatted(perHostMax) : ""));
+                            + (usable < map.healthyCount()
+                                    ? ", with at most %d on one host".formatted(perHostMax)
+                                    : ""));
         }
     }
 

@@ -99,20 +99,28 @@ public final class ChunkCheck {
                     nodes.stream()
                             .min(
                                     Comparator.comparing((NodeInfo n) -> taken.contains(n))
-                                            .thenComparingInt(n -> FailureDomain.DATACENTER.countWith(n, taken)).thenComparingInt(n -> FailureDomain.HOST.countWith(n, taken)))
+                                            .thenComparingInt(n ->
+                                                    FailureDomain.DATACENTER.countWith(n, taken))
+                                            .thenComparingInt(
+                                                    n -> FailureDomain.HOST.countWith(n, taken)))
                             .orElseThrow();
             if (taken.contains(node)) {
                 sharedNode = Optional.of("two shards on " + node.id());
             }
             taken.add(node);
         }
-        SpreadLimits allowed = limits.computeIfAbsent(location.placementRules(), rules -> Placement.limits(map, rules));
+        SpreadLimits allowed =
+                limits.computeIfAbsent(
+                        location.placementRules(), rules -> Placement.limits(map, rules));
         List<NodeInfo> distinct = taken.stream().distinct().toList();
-        for (FailureDomain kind : List.of(FailureDomain.DATACENTER, FailureDomain.RACK, FailureDomain.HOST)) {
+        for (FailureDomain kind :
+                List.of(FailureDomain.DATACENTER, FailureDomain.RACK, FailureDomain.HOST)) {
             for (NodeInfo node : taken) {
-                int count = kind.countWith(node, kind == FailureDomain.DATACENTER ? taken : distinct);
+                int count =
+                        kind.countWith(node, kind == FailureDomain.DATACENTER ? taken : distinct);
                 if (count > allowed.of(kind)) {
-                    return Optional.of(count + " in " + kind.nameOf(node) + ", at most " + allowed.of(kind));
+                    return Optional.of(
+                            count + " in " + kind.nameOf(node) + ", at most " + allowed.of(kind));
                 }
             }
         }
@@ -132,5 +140,4 @@ public final class ChunkCheck {
         }
         return copies;
     }
-
 }

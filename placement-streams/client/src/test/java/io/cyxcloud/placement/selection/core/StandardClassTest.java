@@ -37,21 +37,28 @@ class StandardClassTest {
     private final Random random = new Random(Seeds.next());
 
     private static NodeInfo disk(int host, int disk, NodeLocation location, long capacityBytes) {
-        return new NodeInfo(new NodeId("m" + host + "-d" + disk), location, new NodeEndpoint("h", 1), capacityBytes, NodeHealth.HEALTHY);
+        return new NodeInfo(
+                new NodeId("m" + host + "-d" + disk),
+                location,
+                new NodeEndpoint("h", 1),
+                capacityBytes,
+                NodeHealth.HEALTHY);
     }
 
     private static List<NodeInfo> hosts(int... diskCounts) {
         List<NodeInfo> nodes = new ArrayList<>();
         for (int host = 0; host < diskCounts.length; host++) {
             for (int disk = 0; disk < diskCounts[host]; disk++) {
-                nodes.add(disk(host, disk, new NodeLocation("dc", "r", "m" + host, ""), DISK_BYTES));
+                nodes.add(
+                        disk(host, disk, new NodeLocation("dc", "r", "m" + host, ""), DISK_BYTES));
             }
         }
         return nodes;
     }
 
     private static ClusterMap map(List<NodeInfo> nodes) {
-        return new ClusterMap(1, nodes.stream().sorted(Comparator.comparing(NodeInfo::id)).toList());
+        return new ClusterMap(
+                1, nodes.stream().sorted(Comparator.comparing(NodeInfo::id)).toList());
     }
 
     private static String scheme(List<NodeInfo> nodes) {
@@ -59,7 +66,8 @@ class StandardClassTest {
     }
 
     private static NodeInfo with(NodeInfo node, NodeHealth health, @Nullable AdminState state) {
-        return new NodeInfo(node.id(), node.location(), node.endpoint(), node.capacityBytes(), health, state);
+        return new NodeInfo(
+                node.id(), node.location(), node.endpoint(), node.capacityBytes(), health, state);
     }
 
     @Test
@@ -93,7 +101,12 @@ class StandardClassTest {
         List<NodeInfo> nodes = hosts(4);
         nodes.set(0, with(nodes.getFirst(), NodeHealth.FAILED, null));
         assertThat(scheme(nodes)).isEqualTo("RS(2,2)");
-        nodes.set(0, with(nodes.getFirst(), NodeHealth.DRAINING, new AdminState(AdminStateKind.DRAIN, 1, 0, 0)));
+        nodes.set(
+                0,
+                with(
+                        nodes.getFirst(),
+                        NodeHealth.DRAINING,
+                        new AdminState(AdminStateKind.DRAIN, 1, 0, 0)));
         assertThat(scheme(nodes)).isEqualTo("RS(1,2)");
     }
 
@@ -106,15 +119,23 @@ class StandardClassTest {
                         "Writes continue after the loss of any 2 disks or any 1 host.");
         assertThat(Protection.of(map(hosts(1, 1))).lines()).contains("Writes need every disk.");
         assertThat(Protection.of(map(hosts(1))).lines().getLast()).contains("no redundancy");
-        assertThat(Protection.of(map(hosts(4)), List.of(RedundancyScheme.reedSolomon(1, 0))).lines())
+        assertThat(
+                        Protection.of(map(hosts(4)), List.of(RedundancyScheme.reedSolomon(1, 0)))
+                                .lines())
                 .anyMatch(line -> line.contains("no redundancy"));
-        assertThat(Protection.of(ClusterMap.EMPTY).lines()).containsExactly("There are no disks yet.");
+        assertThat(Protection.of(ClusterMap.EMPTY).lines())
+                .containsExactly("There are no disks yet.");
     }
 
     @Test
     void countsASharedFileSystemOnce() {
         NodeLocation shared = new NodeLocation("dc", "r", "m0", "fs");
-        Protection protection = Protection.of(map(IntStream.range(0, 4).mapToObj(i -> disk(0, i, shared, DISK_BYTES)).toList()));
+        Protection protection =
+                Protection.of(
+                        map(
+                                IntStream.range(0, 4)
+                                        .mapToObj(i -> disk(0, i, shared, DISK_BYTES))
+                                        .toList()));
         assertThat(protection.scheme()).isEqualTo("RS(2,2)");
         assertThat(protection.rawBytes()).isEqualTo(DISK_BYTES);
         assertThat(protection.usableBytes()).isCloseTo(DISK_BYTES / 2, within(10L));
@@ -126,21 +147,29 @@ class StandardClassTest {
     void noSchemeThatSurvivesAHostIsMoreEfficient() {
         for (int round = 0; round < 40; round++) {
             int size = 1 + random.nextInt(3);
-            int[] counts = random.ints(3 + random.nextInt(2), size, size + 2).limit(size == 3 ? 3 : 4).toArray();
+            int[] counts =
+                    random.ints(3 + random.nextInt(2), size, size + 2)
+                            .limit(size == 3 ? 3 : 4)
+                            .toArray();
             List<NodeInfo> nodes = hosts(counts);
             double best = 0;
             for (int subset = 1; subset < 1 << nodes.size(); subset++) {
                 int fullest = 0;
                 int shift = 0;
                 for (int count : counts) {
-                    fullest = Math.max(fullest, Integer.bitCount(subset >> shift & ((1 << count) - 1)));
+                    fullest =
+                            Math.max(
+                                    fullest,
+                                    Integer.bitCount(subset >> shift & ((1 << count) - 1)));
                     shift += count;
                 }
                 int total = Integer.bitCount(subset);
                 best = Math.max(best, (double) (total - fullest - 1) / total);
             }
             RedundancyScheme scheme = StandardClass.of(map(nodes)).scheme();
-            assertThat((double) scheme.dataShards() / scheme.totalShards()).as(Arrays.toString(counts)).isEqualTo(best);
+            assertThat((double) scheme.dataShards() / scheme.totalShards())
+                    .as(Arrays.toString(counts))
+                    .isEqualTo(best);
         }
     }
 
@@ -154,26 +183,49 @@ class StandardClassTest {
             Protection protection = Protection.of(map);
             int hostCount = protection.of(FailureDomain.HOST).count();
             if (hostCount >= 2) {
-                assertThat(protection.of(FailureDomain.HOST).dataSurvives()).as("%s", map).isPositive();
+                assertThat(protection.of(FailureDomain.HOST).dataSurvives())
+                        .as("%s", map)
+                        .isPositive();
             }
             for (Protection.Domains domains : protection.domains()) {
                 FailureDomain kind = domains.kind();
-                if (domains.count() >= 3 && (kind.compareTo(FailureDomain.HOST) >= 0 || !standard.equals(StorageClass.STANDARD))) {
+                if (domains.count() >= 3
+                        && (kind.compareTo(FailureDomain.HOST) >= 0
+                                || !standard.equals(StorageClass.STANDARD))) {
                     assertThat(domains.dataSurvives()).as("%s of %s", kind, map).isPositive();
                     assertThat(domains.writesSurvive()).as("%s of %s", kind, map).isPositive();
                 }
                 List<NodeInfo> placed = choose(map, standard).nodes();
                 assertThat(placed).doesNotHaveDuplicates().hasSize(scheme.totalShards());
-                long lost = placed.stream().collect(Collectors.groupingBy(kind::nameOf, Collectors.counting())).values().stream()
-                        .sorted(Comparator.reverseOrder()).limit(domains.dataSurvives()).mapToLong(count -> count).sum();
-                assertThat(lost).as("%s of %s", kind, map).isLessThanOrEqualTo(scheme.parityShards());
+                long lost =
+                        placed.stream()
+                                .collect(Collectors.groupingBy(kind::nameOf, Collectors.counting()))
+                                .values()
+                                .stream()
+                                .sorted(Comparator.reverseOrder())
+                                .limit(domains.dataSurvives())
+                                .mapToLong(count -> count)
+                                .sum();
+                assertThat(lost)
+                        .as("%s of %s", kind, map)
+                        .isLessThanOrEqualTo(scheme.parityShards());
 
-                List<String> names = new ArrayList<>(nodes.stream().map(kind::nameOf).distinct().toList());
+                List<String> names =
+                        new ArrayList<>(nodes.stream().map(kind::nameOf).distinct().toList());
                 Collections.shuffle(names, random);
                 List<String> down = names.subList(0, domains.writesSurvive());
-                ClusterMap degraded = map(nodes.stream().map(n -> down.contains(kind.nameOf(n)) ? with(n, NodeHealth.FAILED, null) : n).toList());
+                ClusterMap degraded =
+                        map(
+                                nodes.stream()
+                                        .map(n ->
+                                                down.contains(kind.nameOf(n))
+                                                        ? with(n, NodeHealth.FAILED, null)
+                                                        : n)
+                                        .toList());
                 assertThat(StandardClass.of(degraded)).isEqualTo(standard);
-                assertThat(storable(choose(degraded, standard))).as("%s without %s", map, down).isGreaterThanOrEqualTo(scheme.writeQuorum());
+                assertThat(storable(choose(degraded, standard)))
+                        .as("%s without %s", map, down)
+                        .isGreaterThanOrEqualTo(scheme.writeQuorum());
             }
         }
     }
@@ -183,7 +235,12 @@ class StandardClassTest {
         int datacenters = random.nextBoolean() ? 1 : 1 + random.nextInt(4);
         int racks = random.nextBoolean() ? 1 : 1 + random.nextInt(3);
         for (int host = 1 + random.nextInt(7); host > 0; host--) {
-            var location = new NodeLocation("dc" + random.nextInt(datacenters), "r" + random.nextInt(racks), "m" + host, "");
+            var location =
+                    new NodeLocation(
+                            "dc" + random.nextInt(datacenters),
+                            "r" + random.nextInt(racks),
+                            "m" + host,
+                            "");
             for (int disk = 1 + random.nextInt(6); disk > 0; disk--) {
                 nodes.add(disk(host, disk, location, DISK_BYTES * (1 + random.nextInt(8))));
             }
@@ -192,7 +249,8 @@ class StandardClassTest {
     }
 
     private PlacementChoice.Chosen choose(ClusterMap map, StorageClass storageClass) {
-        ChunkId chunk = new ChunkId(new StreamId(new UUID(random.nextLong(), random.nextLong())), 0);
+        ChunkId chunk =
+                new ChunkId(new StreamId(new UUID(random.nextLong(), random.nextLong())), 0);
         return (PlacementChoice.Chosen) Placement.over(map).choose(chunk, storageClass);
     }
 
@@ -201,6 +259,9 @@ class StandardClassTest {
         return Stream.concat(chosen.nodes().stream(), chosen.alternates().stream())
                 .filter(node -> node.health().acceptsShards())
                 .collect(Collectors.groupingBy(FailureDomain.HOST::nameOf, Collectors.counting()))
-                .values().stream().mapToLong(count -> Math.min(count, chosen.limits().host())).sum();
+                .values()
+                .stream()
+                .mapToLong(count -> Math.min(count, chosen.limits().host()))
+                .sum();
     }
 }

@@ -290,16 +290,19 @@ public final class MembershipDecider {
     private boolean isMassSilence(NodeId id, long nowMs) {
         long members =
                 map.nodes().stream().filter(other -> other.health() != NodeHealth.OFFLINE).count();
-        List<NodeInfo> silent = map.nodes().stream().filter(other -> other.health() != NodeHealth.OFFLINE).filter(other -> other.health() != NodeHealth.FAILED)
+        List<NodeInfo> silent =
+                map.nodes().stream()
+                        .filter(other -> other.health() != NodeHealth.OFFLINE)
+                        .filter(other -> other.health() != NodeHealth.FAILED)
                         .filter(other -> !other.hasAdminState(AdminStateKind.MAINTENANCE))
                         .filter(other -> silentMs(other.id(), nowMs) >= limits.quietMs())
                         .filter(other ->
                                 Math.abs(silenceStartMs(other.id()) - silenceStartMs(id))
                                         <= limits.massWindowMs())
                         .toList();
- // The disks of one machine do fall silent together.
- long hostCount = silent.stream().map(FailureDomain.HOST::nameOf).distinct().count();
- return hostCount >= limits.massNodesMin() && silent.size() * 3L > members;
+        // The disks of one machine do fall silent together.
+        long hostCount = silent.stream().map(FailureDomain.HOST::nameOf).distinct().count();
+        return hostCount >= limits.massNodesMin() && silent.size() * 3L > members;
     }
 
     private NodeLiveness liveness(long nowMs) {
