@@ -60,7 +60,7 @@ class ChunkReencoderTest {
             new StreamOrigin("b", "k", null, 0, Map.of(), Map.of(), Map.of(), null);
     private static final List<RedundancyScheme> SCHEMES =
             List.of(
-                    new RedundancyScheme(1, 1, 2, 2),
+                    new RedundancyScheme(1, 0, 1, 1),
                     new RedundancyScheme(3, 3, 4, 4),
                     new RedundancyScheme(7, 2, 8, 8));
 

@@ -2,6 +2,7 @@ package io.cyxcloud.cli.status;
 
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.placement.selection.core.StoredSchemes;
 import io.cyxcloud.server.erasure.core.PendingErasures;
 import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.HealthVerdict;
@@ -34,6 +35,7 @@ final class StatusReport {
         if (redundancy != null) {
             redundancy(out, redundancy);
         }
+        reencoding(out, status.storedSchemes());
         capacity(out, status);
         if (status.stored() != null) {
             line(
@@ -165,6 +167,24 @@ final class StatusReport {
                                 "#".repeat(width),
                                 describe(level)));
             }
+        }
+    }
+
+    private static void reencoding(StringBuilder out, StoredSchemes stored) {
+        if (stored.bytesLeft() == 0) {
+            return;
+        }
+        line(out, "re-encoding", size(stored.bytesLeft()) + " left");
+        for (StoredSchemes.Entry entry : stored.entries()) {
+            line(
+                    out,
+                    "",
+                    "%-9s %-10s %s%s"
+                            .formatted(
+                                    entry.coding().placementRules().label(),
+                                    entry.coding().scheme().family().label(),
+                                    size(entry.dataBytes()),
+                                    entry.outdated() ? ", outdated" : ""));
         }
     }
 

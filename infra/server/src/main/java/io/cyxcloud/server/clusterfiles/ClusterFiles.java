@@ -15,6 +15,7 @@ import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
@@ -33,6 +34,8 @@ import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.client.ClusterView;
+import io.cyxcloud.placement.selection.core.FaultTolerance;
+import io.cyxcloud.placement.selection.core.StandardClass;
 import io.cyxcloud.server.backup.BackupStore;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
@@ -191,23 +194,25 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
     }
 
     /**
-     * Returns the files that are stored in a scheme that STANDARD no longer uses. {@link #rewrite}
-     * re-encodes them.
+     * Returns the files that are stored in a scheme that STANDARD no longer uses, or in a class
+     * that no longer fits. {@link #rewrite} re-encodes them.
      */
     public List<String> outdated() throws IOException {
-        StorageClass current = cluster.fit(StorageClass.STANDARD);
-        return call(
-                "list files",
-                () ->
-                        objects("", object -> object).stream()
-                                .filter(object ->
-                                        FileStreamIds.storageClass(StreamId.parse(object.etag()))
-                                                .filter(stored ->
-                                                        stored.isStandard()
-                                                                && !stored.equals(current))
-                                                .isPresent())
-                                .map(ListedObject::key)
-                                .toList());
+        ClusterMap map = cluster.map();
+        var members = new ClusterMap(map.epoch(), StandardClass.members(map));
+        Map<StorageClass, Boolean> fitting = new HashMap<>();
+        List<String> names = new ArrayList<>();
+        for (ListedObject file : call("list files", () -> objects("", object -> object))) {
+            FileStreamIds.storageClass(StreamId.parse(file.etag()))
+                    .filter(stored -> !fitting.computeIfAbsent(stored, _ -> fits(members, stored)))
+                    .ifPresent(_ -> names.add(file.key()));
+        }
+        return names;
+    }
+
+    private static boolean fits(ClusterMap members, StorageClass stored) {
+        return stored.equals(StandardClass.fit(members, stored))
+                && FaultTolerance.of(members, stored).rejectionReason().isEmpty();
     }
 
     /** Returns a file's wrapped data key, which names the master key version that it needs. */

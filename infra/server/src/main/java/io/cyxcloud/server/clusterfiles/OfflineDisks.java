@@ -165,18 +165,27 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
         return found.stream().min(ShardRange.ORDER).map(shard -> shard.chunk().stream());
     }
 
-    /** Returns the index of the stream's last chunk that has a shard. */
-    public int lastChunk(StreamId stream) {
-        int[] last = {0};
+    /** Returns the last chunk with a shard in each generation of a stream, newest first. */
+    public List<ChunkId> lastChunks(StreamId stream) {
+        SortedMap<Integer, Integer> indexes = new TreeMap<>();
         forEach(
                 ShardRange.ofChunks(stream, 0, Integer.MAX_VALUE),
-                (shard, _, _) -> last[0] = Math.max(last[0], shard.chunk().index()));
-        return last[0];
+                (shard, _, _) ->
+                        indexes.merge(
+                                shard.chunk().generation(), shard.chunk().index(), Math::max));
+        return indexes.reversed().values().stream()
+                .map(index -> new ChunkId(stream, index))
+                .toList();
     }
 
-    /** Returns a chunk directory that assumes the given storage class for each stream. */
-    public ChunkDirectory directory(Function<StreamId, StorageClass> classes) {
-        return new Directory(classes);
+    /**
+     * The generation of a stream that is read, and the storage class that it is assumed to have.
+     */
+    public record Reading(int generation, StorageClass storageClass) {}
+
+    /** Returns a chunk directory that reads each stream as the function says. */
+    public ChunkDirectory directory(Function<StreamId, Reading> readings) {
+        return new Directory(readings);
     }
 
     /** Returns the disks as nodes whose shards can be listed. */
@@ -276,24 +285,26 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     /** Locates chunks from the disks' indexes. */
     private final class Directory implements ChunkDirectory {
 
-        private final Function<StreamId, StorageClass> classes;
+        private final Function<StreamId, Reading> readings;
 
-        Directory(Function<StreamId, StorageClass> classes) {
-            this.classes = classes;
+        Directory(Function<StreamId, Reading> readings) {
+            this.readings = readings;
         }
 
         @Override
         public List<ChunkLocation> locate(StreamId stream, int firstChunk, int chunkCount) {
             SortedMap<Integer, List<ShardLocation>> shards = new TreeMap<>();
             SortedMap<Integer, Integer> sizes = new TreeMap<>();
+            Reading reading = readings.apply(stream);
+            int first = ChunkId.of(stream, reading.generation(), firstChunk).index();
             forEach(
-                    ShardRange.ofChunks(stream, firstChunk, chunkCount),
+                    ShardRange.ofChunks(stream, first, chunkCount),
                     (shard, location, sizeBytes) -> {
                         int chunk = shard.chunk().index();
                         shards.computeIfAbsent(chunk, _ -> new ArrayList<>()).add(location);
                         sizes.put(chunk, sizeBytes);
                     });
-            StorageClass storageClass = classes.apply(stream);
+            StorageClass storageClass = reading.storageClass();
             RedundancyScheme scheme = storageClass.scheme();
             return sizes.entrySet().stream()
                     .map(one ->

@@ -51,6 +51,13 @@ public final class ClusterMeters {
                 group,
                 Metric.CLUSTER_ERASURE_AGE_SECONDS,
                 status -> status.erasures() == null ? Double.NaN : status.erasures().ageMs() / 1e3);
+        gauge(
+                group,
+                Metric.CLUSTER_REENCODE_PENDING_BYTES,
+                status ->
+                        status.redundancy() == null
+                                ? Double.NaN
+                                : (double) status.storedSchemes().bytesLeft());
         gauge(group, Metric.CLUSTER_REPAIRS, status -> status.repairs().size());
         gauge(
                 group,

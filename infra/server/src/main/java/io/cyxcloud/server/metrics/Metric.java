@@ -45,6 +45,10 @@ public enum Metric {
             Type.GAUGE,
             "class available state",
             "Chunks by storage class, available shards and state"),
+    CLUSTER_REENCODE_PENDING_BYTES(
+            Type.GAUGE,
+            "",
+            "Data that is still to be re-encoded with the current scheme, without parity"),
     CLUSTER_NODES(Type.GAUGE, "health", "Nodes by health"),
     CLUSTER_NODE_USED_BYTES(Type.GAUGE, "node", "Bytes stored on each node"),
     CLUSTER_NODE_CAPACITY_BYTES(Type.GAUGE, "node", "Storage capacity of each node"),

@@ -12,6 +12,7 @@ import io.cyxcloud.server.archive.FileArchive;
 import io.cyxcloud.server.broker.RetentionBackstop;
 import io.cyxcloud.server.checkpoint.CheckpointContext;
 import io.cyxcloud.server.checkpoint.CheckpointLoop;
+import io.cyxcloud.server.checkpoint.FileReencodingTask;
 import io.cyxcloud.server.checkpoint.LeaderTask;
 import io.cyxcloud.server.clusterfiles.ClusterFiles;
 import io.cyxcloud.server.config.CyxConfig;
@@ -125,7 +126,11 @@ final class PlacementRole {
                                 config.placement().dataDir(),
                                 config.log().erasureDeadline(),
                                 service::purgeStores));
-        List<LeaderTask> tasks = List.of(new ErasureTask(config, context, agent));
+        List<LeaderTask> tasks =
+                List.of(
+                        new ErasureTask(config, context, agent),
+                        new FileReencodingTask(
+                                files, context.cluster()::map, config.repair().reencodeAfter()));
         CheckpointLoop loop =
                 parts.add(CheckpointLoop.start(checkpoints, service::isLeader, tasks));
         CheckpointMeters.watch(parts.add(context.meters()), loop::status);

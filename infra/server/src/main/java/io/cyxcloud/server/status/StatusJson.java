@@ -8,6 +8,7 @@ import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.placement.selection.core.Protection;
+import io.cyxcloud.placement.selection.core.StoredSchemes;
 import io.cyxcloud.server.erasure.core.PendingErasures;
 import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.HealthVerdict;
@@ -38,8 +39,10 @@ public final class StatusJson {
         RedundancySummary redundancy = status.redundancy();
         if (redundancy == null) {
             json.putNull("redundancy");
+            json.putNull("encoding");
         } else {
             json.set("redundancy", redundancy(redundancy));
+            json.set("encoding", encoding(status.storedSchemes()));
         }
         if (status.stored() == null) {
             json.putNull("stored");
@@ -177,6 +180,19 @@ public final class StatusJson {
                         .put("chunks", level.chunkCount())
                         .put("bytes", level.dataBytes());
             }
+        }
+        return json;
+    }
+
+    private static ObjectNode encoding(StoredSchemes stored) {
+        ObjectNode json = JSON.objectNode().put("bytesLeft", stored.bytesLeft());
+        ArrayNode schemes = json.putArray("schemes");
+        for (StoredSchemes.Entry entry : stored.entries()) {
+            schemes.addObject()
+                    .put("storageClass", entry.coding().placementRules().label())
+                    .put("scheme", entry.coding().scheme().family().label())
+                    .put("bytes", entry.dataBytes())
+                    .put("outdated", entry.outdated());
         }
         return json;
     }

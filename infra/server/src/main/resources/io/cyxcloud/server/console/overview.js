@@ -25,6 +25,7 @@ function figures(status) {
       used > 0.9 ? 'bad' : used > 0.75 ? 'warn' : ''),
     status.stored && figure('Stored', bytes(status.stored.bytes),
       `${plural(status.stored.objects, 'object')}, ${plural(status.stored.buckets, 'bucket')}`),
+    status.encoding?.bytesLeft ? figure('To re-encode', bytes(status.encoding.bytesLeft), 'in an earlier scheme') : null,
     figure('Under repair', number(status.repair.inFlight),
       `${plural(status.repair.rebuiltInMinute, 'shard')} rebuilt in the last minute`, status.repair.failedInMinute ? 'warn' : ''),
   ];

@@ -5,6 +5,7 @@ import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.PackIndex;
 import io.cyxcloud.events.object.PackLabel;
 import io.cyxcloud.events.object.PackShape;
+import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
@@ -19,6 +20,7 @@ import io.cyxcloud.ingest.read.LabelReader.LabelledChunk;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.placement.selection.core.StandardClass;
 import io.cyxcloud.server.clusterfiles.OfflineDisks;
+import io.cyxcloud.server.clusterfiles.OfflineDisks.Reading;
 import io.cyxcloud.tools.salvage.core.FoundStream;
 import io.cyxcloud.tools.salvage.core.PackedVersions;
 import java.io.IOException;
@@ -55,7 +57,7 @@ final class StreamLabelScanner {
 
     private final OfflineDisks disks;
     private final DataPath path;
-    private final Map<StreamId, StorageClass> codings = new HashMap<>();
+    private final Map<StreamId, Reading> readings = new HashMap<>();
     private final Consumer<String> progress;
     private final List<FoundStream> found = new ArrayList<>();
     private final PackedVersions packed = new PackedVersions();
@@ -67,7 +69,8 @@ final class StreamLabelScanner {
     StreamLabelScanner(OfflineDisks disks, KeyRing keys, Consumer<String> progress) {
         this.disks = disks;
         ChunkDirectory directory =
-                disks.directory(stream -> codings.getOrDefault(stream, StorageClass.STANDARD));
+                disks.directory(stream ->
+                        readings.getOrDefault(stream, new Reading(0, StorageClass.STANDARD)));
         this.path =
                 new DataPath(
                         IngestConfig.DEFAULT,
@@ -114,23 +117,34 @@ final class StreamLabelScanner {
         return incompleteCount;
     }
 
+    /** Uses the newest complete generation. Re-encoding writes the last chunk last. */
     private void inspect(StreamId stream) throws IOException {
-        int end = disks.lastChunk(stream);
-        for (StorageClass coding : CODINGS) {
-            ChunkLocation location = disks.directory(_ -> coding).locate(stream, end, 1).getFirst();
-            LabelledChunk last = read(location);
-            if (last != null && last.last()) {
-                var manifest = last.label().manifest(stream, end, last.plainBytes());
-                found.add(new FoundStream(manifest, last.label()));
-            } else if (last != null) {
-                incompleteCount++;
-            } else if (end > 0 || !inspectPack(location)) {
-                continue;
+        boolean isLabelled = false;
+        for (ChunkId chunk : disks.lastChunks(stream)) {
+            int end = chunk.position();
+            for (StorageClass coding : CODINGS) {
+                var reading = new Reading(chunk.generation(), coding);
+                ChunkLocation location =
+                        disks.directory(_ -> reading).locate(stream, end, 1).getFirst();
+                LabelledChunk last = read(location);
+                if (last != null && last.last()) {
+                    var manifest = last.label().manifest(stream, end, last.plainBytes());
+                    found.add(new FoundStream(manifest, last.label()));
+                } else if (last != null) {
+                    isLabelled = true;
+                    break;
+                } else if (end > 0 || !inspectPack(location)) {
+                    continue;
+                }
+                readings.put(stream, reading);
+                return;
             }
-            codings.put(stream, coding);
-            return;
         }
-        unlabelledCount++;
+        if (isLabelled) {
+            incompleteCount++;
+        } else {
+            unlabelledCount++;
+        }
     }
 
     /** Reads the stream as a pack with the given code. Returns false if that yields no index. */

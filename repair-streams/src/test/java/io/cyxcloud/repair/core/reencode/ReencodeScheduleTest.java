@@ -3,6 +3,8 @@ package io.cyxcloud.repair.core.reencode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.query.ChunkCoding;
+import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeHealth;
@@ -11,6 +13,7 @@ import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.selection.core.StandardClass;
+import io.cyxcloud.placement.selection.core.StoredSchemes;
 import io.cyxcloud.repair.core.reencode.ReencodeSchedule.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -111,6 +114,38 @@ class ReencodeScheduleTest {
                 .contains(new NodeId("n0"));
         assertThat(ReencodeSpace.tightNode(map(4, NodeHealth.DEGRADED), heartbeats, target, 20_001))
                 .isEmpty();
+    }
+
+    @Test
+    void countsEarlierSchemesOfStandardLeastRedundantFirst() {
+        ClusterMap map = map(4, NodeHealth.HEALTHY);
+        StorageClass single = StandardClass.of(map(1, NodeHealth.HEALTHY));
+        StorageClass mirror = StandardClass.of(map(2, NodeHealth.HEALTHY));
+        var belowQuorum = new ChunkCount(ChunkCoding.of(mirror), 1, 0, true, 1, 7);
+
+        StoredSchemes stored =
+                StoredSchemes.of(
+                        map,
+                        List.of(
+                                count(mirror, 10),
+                                count(mirror, 20),
+                                belowQuorum,
+                                count(single, 300),
+                                count(StandardClass.of(map), 4_000),
+                                count(StorageClass.COMPACT, 50_000)));
+
+        assertThat(stored.bytesLeft()).isEqualTo(330);
+        assertThat(stored.earlierSchemes()).containsExactly(single.scheme(), mirror.scheme());
+    }
+
+    private static ChunkCount count(StorageClass rules, long bytes) {
+        return new ChunkCount(
+                ChunkCoding.of(rules),
+                rules.scheme().totalShards(),
+                rules.scheme().parityShards(),
+                false,
+                1,
+                bytes);
     }
 
     private ClusterMap map(int nodeCount, NodeHealth ofFirst) {

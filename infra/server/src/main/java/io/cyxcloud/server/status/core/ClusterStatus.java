@@ -6,6 +6,7 @@ import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.placement.selection.core.Protection;
+import io.cyxcloud.placement.selection.core.StoredSchemes;
 import io.cyxcloud.server.erasure.core.PendingErasures;
 import java.util.HashMap;
 import java.util.List;
@@ -72,6 +73,11 @@ public record ClusterStatus(
 
     /** Returns STANDARD's scheme, the usable capacity and the failures that are tolerated. */
     public Protection protection() {
-        return Protection.of(map, List.of());
+        return Protection.of(map, storedSchemes().earlierSchemes());
+    }
+
+    /** Returns the bytes in each scheme; none if the metadata service did not respond. */
+    public StoredSchemes storedSchemes() {
+        return StoredSchemes.of(map, redundancy == null ? List.of() : redundancy.all());
     }
 }

@@ -1,5 +1,6 @@
 package io.cyxcloud.server.status.core;
 
+import io.cyxcloud.events.query.ChunkCoding;
 import io.cyxcloud.events.query.ChunkCount;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,7 +16,7 @@ import java.util.TreeMap;
  */
 public record RedundancySummary(List<ClassLevels> classes, long ageMs) {
     /**
-     * The chunk counts of one storage class.
+     * The chunk counts of one storage class in one scheme and region.
      *
      * @param shardCount the shards of a fully redundant chunk
      * @param levels sorted by available shards, descending
@@ -32,12 +33,15 @@ public record RedundancySummary(List<ClassLevels> classes, long ageMs) {
 
     /** Sums the counts of all partitions. */
     public static RedundancySummary of(List<ChunkCount> counts, long ageMs) {
-        Map<String, List<ChunkCount>> byClass = new TreeMap<>();
+        Map<ChunkCoding, List<ChunkCount>> byClass =
+                new TreeMap<>(
+                        Comparator.comparing(ChunkCoding::storageClass)
+                                .thenComparing(ChunkCoding::toString));
         for (ChunkCount count : counts) {
-            add(byClass.computeIfAbsent(count.storageClass(), _ -> new ArrayList<>()), count);
+            add(byClass.computeIfAbsent(count.coding(), _ -> new ArrayList<>()), count);
         }
         List<ClassLevels> classes = new ArrayList<>();
-        byClass.forEach((name, levels) -> {
+        byClass.forEach((coding, levels) -> {
             levels.sort(
                     Comparator.comparingInt(ChunkCount::availableCount)
                             .reversed()
@@ -45,7 +49,8 @@ public record RedundancySummary(List<ClassLevels> classes, long ageMs) {
                             .thenComparing(
                                     Comparator.comparingInt(ChunkCount::lossesSurvived)
                                             .reversed()));
-            classes.add(new ClassLevels(name, levels.getFirst().shardCount(), levels));
+            classes.add(
+                    new ClassLevels(coding.storageClass(), levels.getFirst().shardCount(), levels));
         });
         return new RedundancySummary(classes, ageMs);
     }
@@ -92,7 +97,8 @@ public record RedundancySummary(List<ClassLevels> classes, long ageMs) {
         return all().stream().filter(filter::test).mapToLong(ChunkCount::chunkCount).sum();
     }
 
-    private List<ChunkCount> all() {
+    /** Returns the counts of all classes. */
+    public List<ChunkCount> all() {
         return classes.stream().flatMap(one -> one.levels().stream()).toList();
     }
 
