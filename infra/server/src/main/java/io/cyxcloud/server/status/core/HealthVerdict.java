@@ -2,14 +2,11 @@ package io.cyxcloud.server.status.core;
 
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.StorageClass;
-import io.cyxcloud.placement.selection.core.SpreadRules;
 import io.cyxcloud.placement.selection.core.StandardClass;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,24 +127,12 @@ public record HealthVerdict(State state, List<String> reasons) {
     private static void checkWritable(ClusterMap map, int members, List<String> critical) {
         StorageClass standard = StandardClass.of(map);
         int needed = standard.scheme().writeQuorum();
-        int perHostMax = SpreadRules.limits(map, standard).host();
-        long usable =
-                map.nodes().stream()
-                        .filter(node -> node.health().acceptsShards())
-                        .collect(
-                                Collectors.groupingBy(
-                                        FailureDomain.HOST::nameOf, Collectors.counting()))
-                        .values()
-                        .stream()
-                        .mapToLong(count -> Math.min(count, perHostMax))
-                        .sum();
+        int usable = StandardClass.storableShards(map, node -> node.health().acceptsShards());
         if (members > 0 && usable < needed) {
             critical.add(
                     "%d nodes accept shards: a write of class %s needs %d"
                                     .formatted(map.healthyCount(), standard.name(), needed)
-                            + (usable < map.healthyCount()
-                                    ? ", with at most %d on one host".formatted(perHostMax)
-                                    : ""));
+                            + (usable < map.healthyCount() ? ", spread over more hosts" : ""));
         }
     }
 

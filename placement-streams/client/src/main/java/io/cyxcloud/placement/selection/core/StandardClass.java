@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Chooses STANDARD's scheme for the members of a cluster. All methods are pure.
@@ -65,6 +66,13 @@ public final class StandardClass {
                 .filter(node -> node.health() != NodeHealth.OFFLINE && node.capacityBytes() > 0)
                 .filter(node -> !node.isDraining() || awaitsSuccessor(map, node))
                 .toList();
+    }
+
+    /** Returns how many shards of a new chunk the given nodes can store within the hosts' limit. */
+    public static int storableShards(ClusterMap map, Predicate<NodeInfo> accepting) {
+        int perHostMax = SpreadRules.limits(map, of(map)).host();
+        return NodeTree.of(map.nodes().stream().filter(accepting).toList())
+                .slots(SpreadLimits.NONE.with(FailureDomain.HOST, perHostMax));
     }
 
     private static boolean awaitsSuccessor(ClusterMap map, NodeInfo node) {

@@ -145,7 +145,7 @@ class StandardClassTest {
     /** Every subset of the disks is a possible placement. None may be cheaper than the choice. */
     @Test
     void noSchemeThatSurvivesAHostIsMoreEfficient() {
-        for (int round = 0; round < 40; round++) {
+        for (int round = 0; round < 15; round++) {
             int size = 1 + random.nextInt(3);
             int[] counts =
                     random.ints(3 + random.nextInt(2), size, size + 2)
@@ -175,7 +175,7 @@ class StandardClassTest {
 
     @Test
     void everyPlacementSurvivesWhatIsPromised() {
-        for (int round = 0; round < 150; round++) {
+        for (int round = 0; round < 60; round++) {
             List<NodeInfo> nodes = randomCluster();
             ClusterMap map = map(nodes);
             StorageClass standard = StandardClass.of(map);

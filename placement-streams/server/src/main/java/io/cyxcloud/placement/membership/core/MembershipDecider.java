@@ -22,6 +22,7 @@ import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.placement.runtime.core.Decision;
+import io.cyxcloud.placement.selection.core.StandardClass;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -215,9 +216,18 @@ public final class MembershipDecider {
         String unreachableReason =
                 unreachable.degradedReason(heartbeat.node(), map.nodes().size(), nowMs);
         boolean alreadyDegraded = known != null && known.health() == NodeHealth.DEGRADED;
-        return unreachableReason.isEmpty()
-                ? slow.degradedReason(heartbeat.node(), alreadyDegraded)
-                : unreachableReason;
+        if (!unreachableReason.isEmpty()) {
+            return unreachableReason;
+        }
+        String slowReason = slow.degradedReason(heartbeat.node(), alreadyDegraded);
+        return slowReason.isEmpty() || isNeededForWrites(heartbeat.node()) ? "" : slowReason;
+    }
+
+    /** Slow writes are better than none. */
+    private boolean isNeededForWrites(NodeId id) {
+        return StandardClass.storableShards(
+                        map, node -> node.health().acceptsShards() && !node.id().equals(id))
+                < StandardClass.of(map).scheme().writeQuorum();
     }
 
     private static boolean hasRegistrationChanged(NodeInfo known, Heartbeat heartbeat) {

@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +36,7 @@ class FailureDetectionTest {
     private final Map<String, Set<Integer>> unreachableByReporter = new HashMap<>();
     private MembershipDecider membership =
             new MembershipDecider(ClusterMap.EMPTY, MembershipLimits.DEFAULT, 1);
+    private IntFunction<NodeLocation> location = number -> new NodeLocation("dc" + number % 4, "r");
     private long heartbeatIntervalMs = 1_000;
     private long nowMs = 1_000_000;
 
@@ -45,7 +47,7 @@ class FailureDetectionTest {
     private Heartbeat heartbeat(int number) {
         return new Heartbeat(
                 id(number),
-                new NodeLocation("dc" + number % 4, "r"),
+                location.apply(number),
                 new NodeEndpoint("localhost", 9000 + number),
                 1L << 40,
                 0,
@@ -105,6 +107,26 @@ class FailureDetectionTest {
         assertThat(run(10_000)).isEmpty();
         writeUs.put(3, USUAL_US);
         assertThat(msUntil(NodeReturned.class)).isLessThanOrEqualTo(5_000);
+    }
+
+    @Test
+    void keepsASlowNodeThatWritesNeed() {
+        var _ = run(3_000);
+        IntStream.range(11, NODES).forEach(i -> selfReportedReasons.put(i, "disk failed"));
+        var _ = run(3_000);
+        writeUs.put(3, 900_000L);
+        assertThat(run(20_000)).isEmpty();
+        assertThat(membership.map().healthyCount()).isEqualTo(11);
+    }
+
+    @Test
+    void theDisksOfOneHostFailTogether() {
+        location = number -> new NodeLocation("dc", "r", "m" + number % 2, "");
+        var _ = run(3_000);
+        IntStream.range(0, NODES).filter(i -> i % 2 == 0).forEach(silent::add);
+        assertThat(run(20_000))
+                .filteredOn(NodeEvent.NodeFailed.class::isInstance)
+                .hasSameSizeAs(silent);
     }
 
     @Test
