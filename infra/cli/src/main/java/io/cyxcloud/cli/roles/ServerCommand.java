@@ -1,6 +1,7 @@
 package io.cyxcloud.cli.roles;
 
 import io.cyxcloud.cli.options.ConfigOptions;
+import io.cyxcloud.ingest.warmup.KernelWarmup;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.run.Machine;
@@ -123,6 +124,7 @@ public final class ServerCommand implements Callable<Integer> {
         double seconds = ManagementFactory.getRuntimeMXBean().getUptime() / 1e3;
         print(String.format(Locale.ROOT, "Ready in %.1f s.", seconds));
         machine.startRemaining();
+        KernelWarmup.start();
         ClassArchive.onReady();
         try (var _ = IdleMemory.start()) {
             stop.await();
