@@ -4,4 +4,6 @@
   <logger name="org.apache.kafka.clients" level="ERROR"/>
   <logger name="org.apache.kafka.streams" level="WARN"/>
   <logger name="state.change.logger" level="ERROR"/>
+  <!-- Inherits Kafka's own messages about each startup step. -->
+  <logger name="io.cyxcloud.server.broker.ReplicaServer" level="WARN"/>
 </included>

@@ -32,6 +32,7 @@ final class MachinePlan {
     }
 
     private final ConfigLoader base;
+    private final Duration waitMax;
     private final RosterStore roster;
     private final RunDirectory run;
     private final Certificates certificates;
@@ -72,6 +73,7 @@ final class MachinePlan {
                         .setIfAbsent("net.datacenter", given.node().datacenter())
                         // The other machines may start much later.
                         .setIfAbsent("kafka.waitMax", "3650d");
+        this.waitMax = base.load().kafka().waitMax();
     }
 
     /** Returns the keys with which roles and local commands reach the cluster. */
@@ -92,7 +94,7 @@ final class MachinePlan {
 
     /** Returns how long a startup step may stall. */
     Duration waitMax() {
-        return base.load().kafka().waitMax();
+        return waitMax;
     }
 
     /** Returns the roles that use no disk and that a PUT does not need. */

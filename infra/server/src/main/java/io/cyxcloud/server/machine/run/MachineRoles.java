@@ -1,5 +1,6 @@
 package io.cyxcloud.server.machine.run;
 
+import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
@@ -8,6 +9,7 @@ import io.cyxcloud.server.machine.core.Retirement;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.disk.DiskSet;
 import io.cyxcloud.server.machine.disk.RosterStore;
+import io.cyxcloud.server.process.StartupWatch;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -20,6 +22,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the roles that a server's disks and roster call for: a node on each working disk, metadata
@@ -29,6 +34,7 @@ import java.util.function.Consumer;
  * disk. The other roles start after {@link #awaitWritable}, because a PUT does not need them.
  */
 final class MachineRoles implements DiskSet.Listener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MachineRoles.class);
     private static final Duration STOP_STAGE_TIMEOUT = Duration.ofSeconds(7);
 
     private final MachinePlan plan;
@@ -39,6 +45,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private final StateDisk stateDisk;
     private final Map<Integer, RoleKeeper> nodes = new TreeMap<>();
     private final Map<RoleKind, RoleKeeper> others = new LinkedHashMap<>();
+    private volatile Optional<String> gatewayPending = Optional.empty();
     private boolean closed;
     private boolean startsAll;
 
@@ -134,9 +141,10 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                     if (System.nanoTime() - startNs > patience.toNanos()) {
                         startRemaining();
                     }
-                    return context.healthChecks()
-                            .problem(RoleKind.GATEWAY.command())
-                            .map(problem -> "the gateway is not ready: " + problem);
+                    return gatewayPending.or(() ->
+                            context.healthChecks()
+                                    .problem(RoleKind.GATEWAY.command())
+                                    .map(problem -> "the gateway is not ready: " + problem));
                 });
     }
 
@@ -151,12 +159,11 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private AutoCloseable startNode(Disk disk) throws Exception {
         NodeId id = disk.name().node();
         // The two nodes change places in one step, so that the scheme stays the same.
-        context.startup()
-                .await(() ->
-                        Retirement.pending(roster.current(), context.cluster().map()).stream()
-                                .filter(retirement -> id.equals(retirement.successor()))
-                                .findFirst()
-                                .map(old -> "%s is replacing %s".formatted(id, old.node())));
+        await(() ->
+                Retirement.pending(roster.current(), context.cluster().map()).stream()
+                        .filter(retirement -> id.equals(retirement.successor()))
+                        .findFirst()
+                        .map(old -> "%s is replacing %s".formatted(id, old.node())));
         AutoCloseable node = RoleKind.NODE.start(plan.node(disk), context);
         return () -> {
             node.close();
@@ -167,19 +174,33 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     /** The scheme follows the cluster map, so earlier objects would get less redundancy. */
     private CyxConfig awaitGatewayTurn() throws IOException, InterruptedException {
         CyxConfig config = plan.diskless(PeerRole.GATEWAY);
-        context.startup()
-                .await(() ->
-                        disks.healthy().stream()
-                                .filter(disk ->
-                                        !isNodeRunning(disk)
-                                                || context.cluster()
-                                                        .map()
-                                                        .node(disk.name().node())
-                                                        .isEmpty())
-                                .findFirst()
-                                .map(disk -> "disk " + disk + " is not in service yet"));
-        context.startup().await(() -> StartupBuckets.create(config, context.metadata(config)));
+        await(() -> {
+            Optional<String> pending =
+                    disks.healthy().stream()
+                            .filter(disk -> !isNodeRunning(disk) || !isInClusterMap(disk))
+                            .findFirst()
+                            .map(disk -> "disk " + disk + " is not in service yet")
+                            .or(() -> StartupBuckets.create(config, context.metadata(config)));
+            gatewayPending = pending;
+            return pending;
+        });
         return config;
+    }
+
+    /** Waits without reporting, and without failing a role because the brokers are away. */
+    private void await(StartupWatch.Step step) throws InterruptedException {
+        new StartupWatch(plan.waitMax(), LOG::debug)
+                .await(() -> {
+                    try {
+                        return step.pending();
+                    } catch (KafkaException | LogUnavailableException e) {
+                        return Optional.of("the log cannot be read");
+                    }
+                });
+    }
+
+    private boolean isInClusterMap(Disk disk) {
+        return context.cluster().map().node(disk.name().node()).isPresent();
     }
 
     private synchronized boolean isNodeRunning(Disk disk) {
