@@ -5,6 +5,7 @@ import io.cyxcloud.cli.doctor.Diagnosis.Grade;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.server.machine.disk.DiskLabel;
 import io.cyxcloud.server.machine.run.LocalServer;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -41,6 +42,16 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        if (DiskLabel.existsIn(broker.data())
+                && LocalServer.ofDisk(System.getenv(), broker.data()).isEmpty()) {
+            List<Diagnosis> stopped = new ArrayList<>(MachineChecks.run(List.of(broker.data())));
+            stopped.add(
+                    Diagnosis.problem(
+                            "server",
+                            "no server of this user runs on " + broker.data(),
+                            "start 'cyxcloud server', or run this command as the server's user"));
+            return print(stopped);
+        }
         // An invalid configuration fails here, with its location in the message.
         CyxConfig config = broker.load("doctor");
         Optional<LocalServer> server = broker.server();
@@ -59,6 +70,10 @@ public final class DoctorCommand implements Callable<Integer> {
         diagnoses.addAll(brokers);
         dev.ifPresent(ports ->
                 diagnoses.addAll(PortChecks.run(ports, brokers.getFirst().grade() == Grade.OK)));
+        return print(diagnoses);
+    }
+
+    private int print(List<Diagnosis> diagnoses) {
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
             out.print(EventJson.lines(diagnoses));

@@ -124,6 +124,7 @@ public final class Machine implements AutoCloseable {
 
     /** Starts everything, and returns once a PUT in the default storage class would succeed. */
     public void start() throws IOException, InterruptedException {
+        Preload.start();
         if (options.resume()) {
             Resume.apply(files, report);
         }

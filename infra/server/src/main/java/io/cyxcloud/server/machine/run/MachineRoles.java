@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MachineRoles.class);
+    private static final Duration UNWRITABLE_CHECK_PERIOD = Duration.ofMillis(500);
     private static final Duration STOP_STAGE_TIMEOUT = Duration.ofSeconds(7);
 
     private final MachinePlan plan;
@@ -140,6 +141,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                 .await(() -> {
                     if (System.nanoTime() - startNs > patience.toNanos()) {
                         startRemaining();
+                        Thread.sleep(UNWRITABLE_CHECK_PERIOD); // full disks can last for days
                     }
                     return gatewayPending.or(() ->
                             context.healthChecks()
