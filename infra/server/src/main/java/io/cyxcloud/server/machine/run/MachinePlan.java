@@ -4,6 +4,7 @@ import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.server.broker.BrokerDisk;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.machine.core.DiskState;
 import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.disk.Disk;
@@ -113,7 +114,11 @@ final class MachinePlan {
 
     CyxConfig placement(Disk stateDisk, int standbys) throws IOException {
         MachineEntry self = roster.self();
+        // The log's first backup files must not be written while only one disk has joined.
+        long activeDisks =
+                self.disks().stream().filter(disk -> disk.state() == DiskState.ACTIVE).count();
         return config(PeerRole.PLACEMENT, self.name())
+                .setIfAbsent("cluster.nodesMin", String.valueOf(Math.clamp(activeDisks, 1, 3)))
                 .set("placement.host", roster.current().host(self.number()), ORIGIN)
                 .set("placement.port", String.valueOf(self.ports().metadata()), ORIGIN)
                 .set("placement.dataDir", stateDisk.state().resolve("placement").toString(), ORIGIN)
