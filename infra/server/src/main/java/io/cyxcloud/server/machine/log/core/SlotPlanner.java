@@ -105,7 +105,7 @@ public final class SlotPlanner {
                         .thenComparing(disk -> !needed.contains(disk.number()))
                         .thenComparing(disk -> !hasSlot(disk))
                         .thenComparing(disk -> fileSystems.contains(disk.fileSystem()))
-                        .thenComparing(DiskEntry::number);
+                        .thenComparingInt(DiskEntry::number);
         while (wanted.size() < quota && !rest.isEmpty()) {
             rest.sort(preference);
             DiskEntry best = rest.removeFirst();
