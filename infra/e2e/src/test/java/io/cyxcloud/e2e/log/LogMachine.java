@@ -1,0 +1,80 @@
+package io.cyxcloud.e2e.log;
+
+import static org.awaitility.Awaitility.await;
+
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.machine.core.MachineIdentity;
+import io.cyxcloud.server.machine.core.Roster;
+import io.cyxcloud.server.machine.disk.DiskSet;
+import io.cyxcloud.server.machine.disk.RosterStore;
+import io.cyxcloud.server.machine.disk.RunDirectory;
+import io.cyxcloud.server.machine.log.ForcedQuorum;
+import io.cyxcloud.server.machine.log.LogReplicas;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** A machine in this JVM with real disks and log replicas, and no other roles. */
+record LogMachine(DiskSet disks, RosterStore roster, LogReplicas log) implements AutoCloseable {
+    /**
+     * Starts a machine of the roster.
+     *
+     * @param shared receives the machine's changes to the roster
+     */
+    static LogMachine start(
+            AtomicReference<Roster> shared,
+            int number,
+            List<Path> directories,
+            TlsFiles tls,
+            boolean resume)
+            throws IOException {
+        Roster known = shared.get();
+        var identity =
+                new MachineIdentity(
+                        known.cluster(), number, known.machine(number).orElseThrow().id());
+        DiskSet disks = DiskSet.open(directories);
+        if (disks.identity().isEmpty()) {
+            var _ = disks.reserveMachineId(List.of());
+        }
+        if (resume) {
+            ForcedQuorum.plan(known, number, disks.healthy()).apply();
+        }
+        var run =
+                new RunDirectory(Files.createTempDirectory(tls.key().getParent(), "run" + number));
+        Files.createDirectories(run.rosterFile().getParent());
+        RosterStore roster = RosterStore.open(disks, run, identity, known);
+        roster.listen(changed -> shared.accumulateAndGet(changed, Roster::merge));
+        disks.activate(roster, _ -> {});
+        disks.watch();
+        return new LogMachine(
+                disks,
+                roster,
+                LogReplicas.start(new ConfigLoader().load(), tls, disks, roster, "127.0.0.1"));
+    }
+
+    void awaitReady() {
+        await().atMost(Duration.ofMinutes(2)).until(log::pending, Optional::isEmpty);
+    }
+
+    /** Takes over the other machines' changes, as the peer API would. */
+    void learn(Roster others) {
+        try {
+            var _ = roster.update(others::merge);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        disks.stopWatching();
+        log.close();
+        disks.close();
+    }
+}

@@ -1,0 +1,248 @@
+package io.cyxcloud.e2e.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.machine.core.MachineEntry;
+import io.cyxcloud.server.machine.core.MachineState;
+import io.cyxcloud.server.machine.core.PortBlock;
+import io.cyxcloud.server.machine.core.Roster;
+import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.log.ForcedQuorum;
+import io.cyxcloud.server.machine.log.LogReplicas;
+import io.cyxcloud.server.machine.peer.StableNames;
+import io.cyxcloud.server.pki.CertificateAuthority;
+import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.server.status.LogRedundancyReader;
+import io.cyxcloud.server.status.core.LogRedundancy;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.testkit.cluster.TestPorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.IntegerDeserializer;
+import org.apache.kafka.common.serialization.IntegerSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Takes one log through growth and losses, with real replicas in this JVM and a busy writer. */
+@Tag("faults")
+class LogReplicasIT {
+    private static final Duration WAIT_MAX = Duration.ofMinutes(2);
+    private static final String TOPIC = "numbers";
+
+    private final AtomicReference<Roster> roster = new AtomicReference<>();
+    private final Map<Integer, LogMachine> machines = new TreeMap<>();
+    private final AtomicInteger acknowledged = new AtomicInteger();
+    private final AtomicReference<Exception> writeFailure = new AtomicReference<>();
+    private volatile boolean writing = true;
+    private long stepStartNs = System.nanoTime();
+
+    @TempDir Path directory;
+
+    @AfterEach
+    void stopMachines() {
+        writing = false;
+        machines.values().forEach(LogMachine::close);
+    }
+
+    @Test
+    void noAcknowledgedRecordIsLostAsTheLogGrowsAndLosesReplicas() throws Exception {
+        roster.set(Roster.of(UUID.randomUUID(), entry(1)));
+        StableNames.install(roster::get, 0, "");
+        start(1, false, "a");
+        createTopics();
+        Thread writer = Thread.ofPlatform().daemon().start(this::write);
+        awaitLog("one disk", "1 of 1 replica in sync on m1-d1; no redundancy");
+
+        roster.set(roster.get().withMachine(entry(2)));
+        start(2, false, "b");
+        awaitLog(
+                "a second machine",
+                "2 of 2 replicas in sync on m1-d1, m2-d1; losing one machine loses nothing, but"
+                        + " stops writes");
+
+        stop(1);
+        stop(2);
+        roster.updateAndGet(all -> all.withMachine(1, one -> one.withState(MachineState.REMOVED)));
+        start(2, true, "b", "c", "d", "e");
+        String onThreeDisks =
+                "3 of 3 replicas in sync on %s; any one replica may fail, but not their machine";
+        awaitLog("resumed with more disks", onThreeDisks.formatted("m2-d1, m2-d2, m2-d3"));
+
+        Files.move(directory.resolve("b"), directory.resolve("lost"));
+        DirectoryTree.delete(directory.resolve("lost"));
+        awaitLog("a lost disk", onThreeDisks.formatted("m2-d2, m2-d3, m2-d4"));
+
+        List<Disk> disks = machines.get(2).disks().healthy();
+        stop(2);
+        step("stopped");
+        assertThatThrownBy(() -> ForcedQuorum.plan(roster.get(), 2, disks.subList(0, 1)))
+                .hasMessageContaining("[m2-d3, m2-d4] may have acknowledged writes");
+        for (Disk disk : disks) { // as after a power cut
+            Files.deleteIfExists(disk.log().resolve(".kafka_cleanshutdown"));
+        }
+        start(2, false, "c", "d");
+        awaitLog(
+                "restarted without a disk",
+                "2 of 2 replicas in sync on m2-d2, m2-d3; losing one replica loses nothing, but"
+                        + " stops writes");
+
+        writing = false;
+        assertThat(writer.join(WAIT_MAX)).isTrue();
+        assertThat(readAll()).isEqualTo(IntStream.range(0, acknowledged.get()).boxed().toList());
+    }
+
+    private static MachineEntry entry(int number) throws IOException {
+        var ports = new PortBlock(TestPorts.next(PortBlock.SIZE));
+        return MachineEntry.of(number, UUID.randomUUID(), "127.0.0.1", ports, 9_000);
+    }
+
+    private void start(int number, boolean resume, String... disks) throws IOException {
+        List<Path> paths = Stream.of(disks).map(directory::resolve).toList();
+        machines.put(number, LogMachine.start(roster, number, paths, tls(PeerRole.BROKER), resume));
+        machines.values().forEach(machine -> machine.learn(roster.get()));
+        machines.get(number).awaitReady();
+        step("m" + number + " is ready");
+    }
+
+    private void stop(int number) {
+        machines.remove(number).close();
+    }
+
+    private TlsFiles tls(PeerRole role) throws IOException {
+        return CertificateAuthority.openOrCreate(directory.resolve("pki"), Clock.systemUTC())
+                .issueIfAbsent(new PeerIdentity(role, "test"), List.of());
+    }
+
+    private CyxConfig.Kafka kafka() throws IOException {
+        return new ConfigLoader()
+                .set("kafka.bootstrapServers", LogReplicas.bootstrapServers(roster.get()), "test")
+                .set("kafka.replicationFactor", "1", "test")
+                .set("kafka.objectPartitions", "1", "test")
+                .set("kafka.chunkPartitions", "1", "test")
+                .tls(tls(PeerRole.OPERATOR), "test")
+                .load()
+                .kafka();
+    }
+
+    private KafkaProducer<Integer, Integer> producer(Map<String, ?> settings) throws IOException {
+        return new KafkaProducer<>(
+                BrokerLink.access(kafka()).with(settings),
+                new IntegerSerializer(),
+                new IntegerSerializer());
+    }
+
+    /** Creates the catalogue's topics, the writer's topic and one of Kafka's own. */
+    private void createTopics() throws Exception {
+        try (BrokerLink link = new BrokerLink(kafka());
+                Admin admin = Admin.create(BrokerLink.access(kafka()).with(Map.of()));
+                var transactions = producer(Map.of("transactional.id", "test"))) {
+            // The controller overrides the replication factor.
+            admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3))).all().get();
+            var _ = link.createTopics();
+            transactions.initTransactions();
+        }
+    }
+
+    /** Writes 0, 1, 2 and so on. A new producer knows the machines that have joined meanwhile. */
+    private void write() {
+        while (writing) {
+            try {
+                var producer =
+                        producer(
+                                Map.of(
+                                        "request.timeout.ms", 2_000,
+                                        "delivery.timeout.ms", 4_000,
+                                        "max.block.ms", 2_000));
+                try {
+                    while (writing) {
+                        producer.send(new ProducerRecord<>(TOPIC, acknowledged.get())).get();
+                        acknowledged.incrementAndGet();
+                    }
+                } finally {
+                    producer.close(Duration.ZERO);
+                }
+            } catch (Exception e) {
+                writeFailure.set(e);
+            }
+        }
+    }
+
+    /** Waits until all topics and the quorum are on the expected replicas, and writes succeed. */
+    private void awaitLog(String step, String summary) throws Exception {
+        try (LogRedundancyReader reader = new LogRedundancyReader(kafka());
+                Admin admin = Admin.create(BrokerLink.access(kafka()).with(Map.of()))) {
+            await().atMost(WAIT_MAX).ignoreExceptions().untilAsserted(() -> {
+                LogRedundancy log = reader.read();
+                assertThat(log.summary()).isEqualTo(summary);
+                assertThat(log.replicas()).allMatch(LogRedundancy.Replica::voter);
+                assertThat(log.partitions())
+                        .allMatch(one -> one.minInSync() == Math.min(2, log.replicaCount()));
+                var names = admin.listTopics(new ListTopicsOptions().listInternal(true)).names();
+                assertThat(admin.describeTopics(names.get()).allTopicNames().get().values())
+                        .anyMatch(TopicDescription::isInternal)
+                        .flatExtracting(TopicDescription::partitions)
+                        .allMatch(one -> one.isr().size() == log.replicaCount());
+            });
+        }
+        int before = acknowledged.get();
+        await("writes; last failure: " + writeFailure.get())
+                .atMost(WAIT_MAX)
+                .until(() -> acknowledged.get() > before + 1);
+        step(step);
+    }
+
+    private void step(String name) {
+        long nowNs = System.nanoTime();
+        System.out.printf("%s: %d ms%n", name, (nowNs - stepStartNs) / 1_000_000);
+        stepStartNs = nowNs;
+    }
+
+    /** Returns the acknowledged numbers in the order of their first appearance. */
+    private List<Integer> readAll() throws IOException {
+        List<Integer> numbers = new ArrayList<>();
+        List<TopicPartition> partition = List.of(new TopicPartition(TOPIC, 0));
+        try (var consumer =
+                new KafkaConsumer<>(
+                        BrokerLink.access(kafka()).with(Map.of()),
+                        new IntegerDeserializer(),
+                        new IntegerDeserializer())) {
+            consumer.assign(partition);
+            consumer.seekToBeginning(partition);
+            long end = consumer.endOffsets(partition).get(partition.getFirst());
+            await().pollInSameThread().atMost(WAIT_MAX).until(() -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(one -> numbers.add(one.value()));
+                return consumer.position(partition.getFirst()) >= end;
+            });
+        }
+        return numbers.stream().distinct().filter(one -> one < acknowledged.get()).toList();
+    }
+}
