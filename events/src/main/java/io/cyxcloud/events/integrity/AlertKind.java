@@ -17,5 +17,7 @@ public enum AlertKind {
     /** Storage nodes have no capacity for new shards. */
     NODE_DISKS_FULL,
     /** A broker's disk is nearly full. */
-    BROKER_DISK_LOW
+    BROKER_DISK_LOW,
+    /** A replica of the log is down or behind. */
+    LOG_REPLICA_DOWN
 }

@@ -6,6 +6,7 @@ import io.cyxcloud.placement.selection.core.StoredSchemes;
 import io.cyxcloud.server.erasure.core.PendingErasures;
 import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.HealthVerdict;
+import io.cyxcloud.server.status.core.LogRedundancy;
 import io.cyxcloud.server.status.core.NodeStatus;
 import io.cyxcloud.server.status.core.RedundancySummary;
 import java.util.Comparator;
@@ -71,6 +72,10 @@ final class StatusReport {
                         status.rebuiltInMinute(),
                         status.failedInMinute()));
         line(out, "log", CheckpointReport.summary(status.log(), status.atMs()));
+        LogRedundancy replicas = status.logReplicas();
+        if (replicas != null) {
+            line(out, "", replicas.summary());
+        }
         line(
                 out,
                 "rates",

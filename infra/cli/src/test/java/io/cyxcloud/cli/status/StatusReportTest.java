@@ -43,6 +43,7 @@ class StatusReportTest {
                         0,
                         new LogRates(0, 0),
                         CheckpointStatus.NONE,
+                        null,
                         List.of());
         assertThat(StatusReport.text(status)).contains("and 3 more that are not healthy");
     }

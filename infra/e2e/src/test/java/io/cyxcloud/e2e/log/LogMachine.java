@@ -51,7 +51,7 @@ record LogMachine(DiskSet disks, RosterStore roster, LogReplicas log) implements
         RosterStore roster = RosterStore.open(disks, run, identity, known);
         roster.listen(changed -> shared.accumulateAndGet(changed, Roster::merge));
         disks.activate(roster, _ -> {});
-        disks.watch();
+        disks.watch(() -> {});
         return new LogMachine(
                 disks,
                 roster,

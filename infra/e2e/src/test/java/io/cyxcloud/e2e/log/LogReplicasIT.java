@@ -1,5 +1,6 @@
 package io.cyxcloud.e2e.log;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -35,6 +36,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -56,6 +58,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("faults")
 class LogReplicasIT {
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
+
+    /** Leaves CPU time for the replicas. */
+    private static final Duration WRITE_INTERVAL = Duration.ofMillis(10);
+
     private static final String TOPIC = "numbers";
 
     private final AtomicReference<Roster> roster = new AtomicReference<>();
@@ -101,7 +107,7 @@ class LogReplicasIT {
         DirectoryTree.delete(directory.resolve("lost"));
         awaitLog("a lost disk", onThreeDisks.formatted("m2-d2, m2-d3, m2-d4"));
 
-        List<Disk> disks = machines.get(2).disks().healthy();
+        List<Disk> disks = requireNonNull(machines.get(2)).disks().healthy();
         stop(2);
         step("stopped");
         assertThatThrownBy(() -> ForcedQuorum.plan(roster.get(), 2, disks.subList(0, 1)))
@@ -134,7 +140,7 @@ class LogReplicasIT {
     }
 
     private void stop(int number) {
-        machines.remove(number).close();
+        requireNonNull(machines.remove(number)).close();
     }
 
     private TlsFiles tls(PeerRole role) throws IOException {
@@ -186,6 +192,7 @@ class LogReplicasIT {
                     while (writing) {
                         producer.send(new ProducerRecord<>(TOPIC, acknowledged.get())).get();
                         acknowledged.incrementAndGet();
+                        LockSupport.parkNanos(WRITE_INTERVAL.toNanos());
                     }
                 } finally {
                     producer.close(Duration.ZERO);
@@ -200,18 +207,23 @@ class LogReplicasIT {
     private void awaitLog(String step, String summary) throws Exception {
         try (LogRedundancyReader reader = new LogRedundancyReader(kafka());
                 Admin admin = Admin.create(BrokerLink.access(kafka()).with(Map.of()))) {
-            await().atMost(WAIT_MAX).ignoreExceptions().untilAsserted(() -> {
-                LogRedundancy log = reader.read();
-                assertThat(log.summary()).isEqualTo(summary);
-                assertThat(log.replicas()).allMatch(LogRedundancy.Replica::voter);
-                assertThat(log.partitions())
-                        .allMatch(one -> one.minInSync() == Math.min(2, log.replicaCount()));
-                var names = admin.listTopics(new ListTopicsOptions().listInternal(true)).names();
-                assertThat(admin.describeTopics(names.get()).allTopicNames().get().values())
-                        .anyMatch(TopicDescription::isInternal)
-                        .flatExtracting(TopicDescription::partitions)
-                        .allMatch(one -> one.isr().size() == log.replicaCount());
-            });
+            await().atMost(WAIT_MAX)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> {
+                        LogRedundancy log = reader.read();
+                        assertThat(log.summary()).isEqualTo(summary);
+                        assertThat(log.replicas()).allMatch(LogRedundancy.Replica::voter);
+                        assertThat(log.partitions())
+                                .allMatch(
+                                        one -> one.minInSync() == Math.min(2, log.replicaCount()));
+                        var names =
+                                admin.listTopics(new ListTopicsOptions().listInternal(true))
+                                        .names();
+                        assertThat(admin.describeTopics(names.get()).allTopicNames().get().values())
+                                .anyMatch(TopicDescription::isInternal)
+                                .flatExtracting(TopicDescription::partitions)
+                                .allMatch(one -> one.isr().size() == log.replicaCount());
+                    });
         }
         int before = acknowledged.get();
         await("writes; last failure: " + writeFailure.get())
@@ -237,11 +249,14 @@ class LogReplicasIT {
                         new IntegerDeserializer())) {
             consumer.assign(partition);
             consumer.seekToBeginning(partition);
-            long end = consumer.endOffsets(partition).get(partition.getFirst());
-            await().pollInSameThread().atMost(WAIT_MAX).until(() -> {
-                consumer.poll(Duration.ofMillis(100)).forEach(one -> numbers.add(one.value()));
-                return consumer.position(partition.getFirst()) >= end;
-            });
+            long end = requireNonNull(consumer.endOffsets(partition).get(partition.getFirst()));
+            await().pollInSameThread()
+                    .atMost(WAIT_MAX)
+                    .until(() -> {
+                        consumer.poll(Duration.ofMillis(100))
+                                .forEach(one -> numbers.add(one.value()));
+                        return consumer.position(partition.getFirst()) >= end;
+                    });
         }
         return numbers.stream().distinct().filter(one -> one < acknowledged.get()).toList();
     }

@@ -31,6 +31,7 @@ import io.cyxcloud.server.erasure.core.PendingErasures;
 import io.cyxcloud.server.quarantine.QuarantineLog;
 import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.LogRates;
+import io.cyxcloud.server.status.core.LogRedundancy;
 import io.cyxcloud.server.status.core.NodeSpace;
 import io.cyxcloud.server.status.core.NodesFold;
 import io.cyxcloud.server.status.core.RedundancySummary;
@@ -69,6 +70,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     private final StateCounts counts;
     private final ErasureClient erasures;
     private final Duration erasureDeadline;
+    private final LogRedundancyReader logReplicas;
     private final BrokerDisks brokerDisks;
     private final int chunkPartitions;
     private final int objectPartitions;
@@ -99,7 +101,8 @@ public final class ClusterStatusReader implements AutoCloseable {
                                 Topics.REPAIR_EVENTS,
                                 nowMs - REPAIR_LOOKBACK.toMillis()));
         this.rates = new RecordRates(kafka, List.of(Topics.OBJECT_COMMANDS, Topics.SHARD_EVENTS));
-        this.brokerDisks = new BrokerDisks(config.kafka());
+        this.logReplicas = new LogRedundancyReader(config.kafka());
+        this.brokerDisks = new BrokerDisks(config.kafka(), logReplicas.admin());
         this.checkpoints = new CheckpointClient(kafka);
         this.quarantine = new QuarantineLog(kafka);
         this.counts = ProcessContext.stateCounts(config, countTimeout);
@@ -137,6 +140,10 @@ public final class ClusterStatusReader implements AutoCloseable {
         long nowMs = System.currentTimeMillis();
         CheckpointStatus log = checkpoints.status();
         alerts.addAll(log.alerts(nowMs));
+        LogRedundancy replicas = logReplicas();
+        if (replicas != null) {
+            replicas.alert().ifPresent(alerts::add);
+        }
         StoredTotals stored = stopped ? null : stored();
         PendingErasures pending = stored == null ? null : pendingErasures(nowMs);
         if (pending != null) {
@@ -157,6 +164,7 @@ public final class ClusterStatusReader implements AutoCloseable {
                         perSecond.getOrDefault(Topics.OBJECT_COMMANDS, 0.0),
                         perSecond.getOrDefault(Topics.SHARD_EVENTS, 0.0)),
                 log,
+                replicas,
                 alerts);
     }
 
@@ -166,6 +174,7 @@ public final class ClusterStatusReader implements AutoCloseable {
                 counts;
                 erasures;
                 brokerDisks;
+                logReplicas;
                 quarantine;
                 checkpoints;
                 rates) {
@@ -209,6 +218,17 @@ public final class ClusterStatusReader implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         return List.of();
+    }
+
+    private @Nullable LogRedundancy logReplicas() {
+        try {
+            return logReplicas.read();
+        } catch (LogUnavailableException e) {
+            LOG.debug("could not read the log's replicas", e); // doctor reports why
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return null;
     }
 
     private @Nullable RedundancySummary redundancy() {

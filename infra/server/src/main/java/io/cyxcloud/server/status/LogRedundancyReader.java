@@ -89,8 +89,15 @@ public final class LogRedundancyReader implements AutoCloseable {
             ids.addAll(voters);
         }
         return new LogRedundancy(
-                ids.stream().map(id -> replica(id, nodes, combined && voters.contains(id))).toList(),
+                ids.stream()
+                        .map(id -> replica(id, nodes, combined && voters.contains(id)))
+                        .toList(),
                 partitions);
+    }
+
+    /** Returns the connection, for other status queries. */
+    Admin admin() {
+        return admin;
     }
 
     private static LogRedundancy.Partition partition(

@@ -12,6 +12,7 @@ import io.cyxcloud.placement.selection.core.StoredSchemes;
 import io.cyxcloud.server.erasure.core.PendingErasures;
 import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.HealthVerdict;
+import io.cyxcloud.server.status.core.LogRedundancy;
 import io.cyxcloud.server.status.core.NodeStatus;
 import io.cyxcloud.server.status.core.RedundancySummary;
 import io.cyxcloud.server.status.core.RepairInFlight;
@@ -70,6 +71,8 @@ public final class StatusJson {
         }
         json.set("repair", repair(status));
         json.set("log", of(status.log()));
+        LogRedundancy replicas = status.logReplicas();
+        json.set("logReplicas", replicas == null ? JSON.nullNode() : logReplicas(replicas));
         json.putObject("rates")
                 .put("objectCommandsPerSecond", rounded(status.rates().objectCommands()))
                 .put("shardEventsPerSecond", rounded(status.rates().shardEvents()));
@@ -104,6 +107,26 @@ public final class StatusJson {
         json.put("state", verdict.state().name().toLowerCase(Locale.ROOT));
         ArrayNode reasons = json.putArray("reasons");
         verdict.reasons().forEach(reasons::add);
+        return json;
+    }
+
+    private static ObjectNode logReplicas(LogRedundancy log) {
+        ObjectNode json =
+                JSON.objectNode()
+                        .put("count", log.replicaCount())
+                        .put("inSync", log.inSyncCount())
+                        .put("replicaLoss", log.replicaLoss().name().toLowerCase(Locale.ROOT))
+                        .put("hostLoss", log.hostLoss().name().toLowerCase(Locale.ROOT))
+                        .put("summary", log.summary());
+        ArrayNode replicas = json.putArray("replicas");
+        for (LogRedundancy.Replica replica : log.replicas()) {
+            replicas.addObject()
+                    .put("name", replica.name())
+                    .put("brokerId", replica.id())
+                    .put("live", replica.live())
+                    .put("inSync", log.isInSync(replica))
+                    .put("voter", replica.voter());
+        }
         return json;
     }
 

@@ -26,6 +26,8 @@ function figures(status) {
     status.stored && figure('Stored', bytes(status.stored.bytes),
       `${plural(status.stored.objects, 'object')}, ${plural(status.stored.buckets, 'bucket')}`),
     status.encoding?.bytesLeft ? figure('To re-encode', bytes(status.encoding.bytesLeft), 'in an earlier scheme') : null,
+    status.logReplicas && figure('Log replicas', `${status.logReplicas.inSync} of ${status.logReplicas.count}`,
+      status.logReplicas.summary.split('; ').slice(1).join('; '), status.logReplicas.inSync < status.logReplicas.count ? 'warn' : ''),
     figure('Under repair', number(status.repair.inFlight),
       `${plural(status.repair.rebuiltInMinute, 'shard')} rebuilt in the last minute`, status.repair.failedInMinute ? 'warn' : ''),
   ];

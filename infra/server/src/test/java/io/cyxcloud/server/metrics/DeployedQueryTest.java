@@ -136,6 +136,7 @@ class DeployedQueryTest {
                 0,
                 new LogRates(0, 0),
                 CheckpointStatus.NONE,
+                null,
                 List.of());
     }
 }

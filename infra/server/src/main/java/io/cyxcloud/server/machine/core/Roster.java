@@ -2,8 +2,6 @@ package io.cyxcloud.server.machine.core;
 
 import static java.util.Objects.requireNonNull;
 
-import java.nio.ByteBuffer;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -43,15 +41,6 @@ public record Roster(UUID cluster, boolean logCreated, List<MachineEntry> machin
     /** Returns the first eight hexadecimal digits of the cluster id. */
     public String shortId() {
         return cluster.toString().substring(0, SHORT_ID_LENGTH);
-    }
-
-    /** Returns the cluster id in Kafka's form of 22 characters. */
-    public String kafkaClusterId() {
-        ByteBuffer bytes =
-                ByteBuffer.allocate(2 * Long.BYTES)
-                        .putLong(cluster.getMostSignificantBits())
-                        .putLong(cluster.getLeastSignificantBits());
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
     }
 
     /** Returns a machine's stable host name, as in {@code m1.1f0c9a2e.cyxcloud.internal}. */

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param rebuiltInMinute shards rebuilt in the last minute
  * @param failedInMinute repair attempts that failed in the last minute
  * @param log the last status of the checkpoint leader
+ * @param logReplicas null if the brokers did not describe them
  * @param alerts active conditions that need an operator
  */
 public record ClusterStatus(
@@ -37,6 +38,7 @@ public record ClusterStatus(
         long failedInMinute,
         LogRates rates,
         CheckpointStatus log,
+        @Nullable LogRedundancy logReplicas,
         List<Alert> alerts) {
     public ClusterStatus {
         nodes = List.copyOf(nodes);

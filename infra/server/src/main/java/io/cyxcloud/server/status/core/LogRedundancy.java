@@ -136,7 +136,8 @@ public record LogRedundancy(List<Replica> replicas, List<Partition> partitions) 
                 replicas.stream()
                         .collect(
                                 Collectors.groupingBy(
-                                        domain, Collectors.mapping(Replica::id, Collectors.toSet())))
+                                        domain,
+                                        Collectors.mapping(Replica::id, Collectors.toSet())))
                         .values();
         for (Set<Integer> lost : domains) {
             if (partitions.stream().anyMatch(one -> lost.containsAll(one.inSync()))) {
@@ -151,11 +152,8 @@ public record LogRedundancy(List<Replica> replicas, List<Partition> partitions) 
         long voting = voters.stream().filter(one -> one.live() && !lost.contains(one.id())).count();
         return (voters.isEmpty() || 2 * voting > voters.size())
                 && partitions.stream()
-                        .allMatch(
-                                one ->
-                                        one.inSync().stream()
-                                                        .filter(id -> !lost.contains(id))
-                                                        .count()
-                                                >= one.minInSync());
+                        .allMatch(one ->
+                                one.inSync().stream().filter(id -> !lost.contains(id)).count()
+                                        >= one.minInSync());
     }
 }

@@ -52,7 +52,7 @@ public final class SlotPlanner {
         Set<Integer> needed = disks(number, log.stream().flatMap(state -> needed(state, roster)));
         Set<Integer> registered =
                 disks(number, log.stream().flatMap(state -> state.brokers().keySet().stream()));
-        Set<Integer> wanted = wanted(machine, LogLayout.quota(roster, number), local, needed);
+        Set<Integer> wanted = wanted(machine, count(roster, machine, local, log), local, needed);
         TreeSet<Integer> free =
                 IntStream.range(0, PortBlock.LOG_SLOTS)
                         .boxed()
@@ -75,6 +75,23 @@ public final class SlotPlanner {
             }
         }
         return new Plan(changes, obsolete);
+    }
+
+    /** A machine runs more than one replica only if the log can use them. */
+    private static int count(
+            Roster roster, MachineEntry machine, Local local, Optional<LogState> log) {
+        long usable =
+                machine.disks().stream()
+                        .filter(disk -> hasSlot(disk) && local.working().contains(disk.number()))
+                        .count();
+        if (log.isPresent()) {
+            Set<Integer> target = LogLayout.target(log.get(), roster);
+            usable =
+                    target.size() < LogLayout.REPLICAS_MAX
+                            ? LogLayout.REPLICAS_MAX
+                            : disks(machine.number(), target.stream()).size();
+        }
+        return (int) Math.min(Math.max(1, usable), LogLayout.quota(roster, machine.number()));
     }
 
     private static Stream<Integer> needed(LogState log, Roster roster) {
