@@ -8,4 +8,9 @@
   <logger name="kafka.server.ControllerApis" level="OFF"/>
   <!-- Inherits Kafka's own messages about each startup step. -->
   <logger name="io.cyxcloud.server.broker.ReplicaServer" level="WARN"/>
+  <!-- These warn about every change of leadership and every clean stop of a log replica. -->
+  <logger name="kafka.coordinator.transaction.TransactionStateManager" level="ERROR"/>
+  <logger name="kafka.server.ReplicaFetcherThread" level="ERROR"/>
+  <logger name="org.apache.kafka.controller.QuorumController" level="ERROR"/>
+  <logger name="org.apache.kafka.raft.KafkaRaftClient" level="ERROR"/>
 </included>
