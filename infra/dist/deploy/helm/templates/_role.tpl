@@ -108,7 +108,12 @@ spec:
             periodSeconds: 5
             failureThreshold: 120
           readinessProbe:
+            {{- if eq .role "gateway" }}
+            # Its /readyz fails on full disks, when reads and deletes must still reach it.
+            tcpSocket: {port: serve}
+            {{- else }}
             httpGet: {path: /readyz, port: metrics}
+            {{- end }}
             timeoutSeconds: 5
           livenessProbe:
             httpGet: {path: /healthz, port: metrics}

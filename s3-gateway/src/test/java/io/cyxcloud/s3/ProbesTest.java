@@ -25,10 +25,13 @@ class ProbesTest {
 
     private final AtomicBoolean alive = new AtomicBoolean(true);
     private final AtomicBoolean ready = new AtomicBoolean(true);
+    private final AtomicBoolean readable = new AtomicBoolean(true);
     private final LoopbackGateway gateway;
 
     ProbesTest(@TempDir Path directory) throws IOException {
-        gateway = new LoopbackGateway(directory, new Probes(alive::get, ready::get, "9001"));
+        gateway =
+                new LoopbackGateway(
+                        directory, new Probes(alive::get, readable::get, ready::get, "9001"));
     }
 
     @AfterEach
@@ -43,6 +46,9 @@ class ProbesTest {
         ready.set(false);
         expect(LIVENESS, 200);
         expect(READINESS, 503);
+        expect(List.of("/minio/health/cluster/read"), 200);
+        readable.set(false);
+        expect(List.of("/minio/health/cluster/read"), 503);
         alive.set(false);
         expect(LIVENESS, 503);
     }
@@ -76,7 +82,7 @@ class ProbesTest {
 
     @Test
     void rejectsAConsoleThatIsNeitherPortNorUrl() {
-        assertThatThrownBy(() -> new Probes(alive::get, ready::get, "nas:9001"))
+        assertThatThrownBy(() -> new Probes(alive::get, readable::get, ready::get, "nas:9001"))
                 .hasMessageContaining("expected a port or an http");
     }
 

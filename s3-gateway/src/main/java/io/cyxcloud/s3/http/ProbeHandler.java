@@ -53,11 +53,18 @@ final class ProbeHandler {
         Check ready = new Check(probes.isReady(), "ready");
         this.checks =
                 Map.of(
-                        "/healthz", alive,
-                        "/readyz", ready,
-                        "/minio/health/live", alive,
-                        "/minio/health/ready", ready,
-                        "/minio/health/cluster", ready);
+                        "/healthz",
+                        alive,
+                        "/readyz",
+                        ready,
+                        "/minio/health/live",
+                        alive,
+                        "/minio/health/ready",
+                        ready,
+                        "/minio/health/cluster",
+                        ready,
+                        "/minio/health/cluster/read",
+                        new Check(probes.isReadable(), "readable"));
     }
 
     /** Returns whether {@link #respond} handles this request instead of the S3 API. */

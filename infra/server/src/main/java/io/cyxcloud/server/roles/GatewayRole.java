@@ -201,16 +201,17 @@ final class GatewayRole {
                                 listener,
                                 new IamDirectory(
                                         identities, secrets, webIdentities(config.gateway())),
-                                probes(config, context.healthChecks())));
+                                probes(config, context.healthChecks(), metadata)));
         GatewayMeters.watch(parts.add(context.meters()), listening);
         GatewayMeters.watch(parts.add(context.meters()), path);
         return new Listening(listening, path);
     }
 
-    private static Probes probes(CyxConfig config, HealthChecks health) {
+    private static Probes probes(CyxConfig config, HealthChecks health, Metadata metadata) {
         try {
             return new Probes(
                     health::isAlive,
+                    () -> readinessProblem(metadata).isEmpty(),
                     () -> health.isReady(RoleKind.GATEWAY.command()),
                     config.gateway().console());
         } catch (IllegalArgumentException e) {
