@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -78,24 +79,25 @@ public final class KafkaEndOffsets implements EndOffsetSource {
     public CompletableFuture<Long> endOffset(Topic<?> topic, int partition) {
         TopicPartition topicPartition = new TopicPartition(topic.name(), partition);
         BrokerEndOffsetFetcher leader = leaders.get(topicPartition);
-        LeaderLease lease = lease(topicPartition);
-        boolean trusted = leader != null && lease.isValid();
+        boolean trusted = leader != null && lease(topicPartition).isValid();
         CompletableFuture<Long> end =
                 leader == null ? unrouted.add(topicPartition) : fetch(leader, topicPartition);
-        return trusted
-                ? end.copy()
-                : end.thenCompose(offset ->
-                        lease.renew()
-                                .thenApply(confirmed -> {
-                                    if (!confirmed) {
-                                        leaders.remove(topicPartition);
-                                        throw new IllegalStateException(
-                                                "too few replicas of "
-                                                        + topicPartition
-                                                        + " confirm its leader");
-                                    }
-                                    return offset;
-                                }));
+        return trusted ? end.copy() : end.thenCompose(offset -> confirm(topicPartition, offset));
+    }
+
+    /** Replicas confirm the newest known epoch, which says nothing about an earlier leader. */
+    private CompletableFuture<Long> confirm(TopicPartition partition, long offset) {
+        Integer epoch = epochs.get(partition);
+        return lease(partition)
+                .renew()
+                .thenApply(confirmed -> {
+                    if (!confirmed || !Objects.equals(epoch, epochs.get(partition))) {
+                        leaders.remove(partition);
+                        throw new IllegalStateException(
+                                "too few replicas of " + partition + " confirm its leader");
+                    }
+                    return offset;
+                });
     }
 
     private LeaderLease lease(TopicPartition partition) {
