@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * Fails nodes permanently. All objects must stay readable by a client that does not retry, the log
  * must report the missing shards, and repair must restore full redundancy. When {@code cyxcloud
  * status} reports that, a deep audit must agree.
+ *
+ * <p>In a small cluster, a backup file has a shard on every node, so a lost one has no repair
+ * target. Such a file must have a shard on every remaining node.
  */
 final class NodeLossScenario implements AutoCloseable {
     static final int GRACE_MS = 3_000;
@@ -155,11 +158,32 @@ final class NodeLossScenario implements AutoCloseable {
         JsonNode redundancy = report.get("redundancy");
         assertThat(redundancy.get("lost").asInt()).as(report.toString()).isZero();
         int incomplete =
-                redundancy.get("chunks").asInt() - redundancy.get("fullyRedundant").asInt();
+                redundancy.get("chunks").asInt()
+                        - redundancy.get("fullyRedundant").asInt()
+                        - countOnAllRemainingNodes(redundancy);
         // A backup file whose writer was killed stays in flight for its lease of one hour.
         return nodes(report, "failed").size() == dead.size()
                 && incomplete == redundancy.get("settling").asInt()
                 && incomplete <= chunkEvents.unfinishedBackupChunkCount();
+    }
+
+    /** Counts the chunks that lack only shards for which no node is left. */
+    private int countOnAllRemainingNodes(JsonNode redundancy) {
+        int count = 0;
+        for (JsonNode storageClass : redundancy.get("classes")) {
+            for (JsonNode level : storageClass.get("levels")) {
+                if (!level.get("settling").asBoolean()
+                        && level.get("shards").asInt() > remainingCount()
+                        && level.get("available").asInt() == remainingCount()) {
+                    count += level.get("chunks").asInt();
+                }
+            }
+        }
+        return count;
+    }
+
+    private int remainingCount() {
+        return cluster.nodeNames().size() - dead.size();
     }
 
     private static List<String> nodes(JsonNode status, String health) {
@@ -176,9 +200,16 @@ final class NodeLossScenario implements AutoCloseable {
         });
     }
 
-    /** Returns the audit's findings, except those about the failed nodes. */
+    /** Returns the audit's findings, except about the failed nodes and shards without a target. */
     private List<String> differences(String... options) throws Exception {
-        return audit.differences(options).stream()
+        List<String> found = audit.differences(options);
+        List<String> withoutTarget =
+                chunkEvents.placements(StorageClass.STANDARD.name()).stream()
+                        .filter(placed -> placed.scheme().totalShards() > remainingCount())
+                        .map(placed -> "incomplete " + placed.chunk())
+                        .toList();
+        return found.stream()
+                .filter(line -> !withoutTarget.contains(line))
                 .filter(line -> dead.stream().noneMatch(node -> line.endsWith(" on " + node)))
                 .toList();
     }
