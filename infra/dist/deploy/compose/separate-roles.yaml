@@ -21,6 +21,7 @@ x-cyxcloud: &cyxcloud
 # CYXCLOUD_JAVA_OPTS=-XX:TieredStopAtLevel=1 starts the 25 processes faster on a small machine, but lowers throughput
 x-environment: &environment
   CYXCLOUD_JAVA_OPTS: ${CYXCLOUD_JAVA_OPTS:-}
+  CYXCLOUD_CLUSTER_NODES_MIN: 14 # otherwise the first objects get the scheme of a smaller cluster
   CYXCLOUD_KAFKA_BOOTSTRAP_SERVERS: broker-1:9092,broker-2:9092,broker-3:9092
   CYXCLOUD_KAFKA_WAIT_MAX: 10m
   CYXCLOUD_SCHEMA_REGISTRY_URL: ${CYXCLOUD_SCHEMA_REGISTRY_URL:-}

@@ -57,6 +57,12 @@ capabilities: {drop: [ALL]}
 - {name: CYXCLOUD_KAFKA_WAIT_MAX, value: 10m}
 - name: CYXCLOUD_PLACEMENT_QUERY
   value: {{ include "cyxcloud.hosts" (list . "placement" 7001) }}
+{{- if not (hasKey .Values.environment "CYXCLOUD_CLUSTER_NODES_MIN") }}
+{{- /* The first objects must not get the scheme of a smaller cluster. RS(10,4) needs 14 nodes. */}}
+{{- $nodes := 0 }}
+{{- range .Values.node.datacenters }}{{ $nodes = add $nodes .replicas }}{{ end }}
+- {name: CYXCLOUD_CLUSTER_NODES_MIN, value: {{ max 1 (min 14 $nodes) | quote }}}
+{{- end }}
 {{- range $name, $value := .Values.environment }}
 - {name: {{ $name }}, value: {{ $value | quote }}}
 {{- end }}
