@@ -107,7 +107,7 @@ public final class ClusterTls implements SslEngineFactory {
 
     @Override
     public SSLEngine createServerSslEngine(String host, int port) {
-        return server(configured()).newEngine(Buffers.POOL);
+        return new BrokerSslEngine(server(configured()).newEngine(Buffers.POOL));
     }
 
     @Override
