@@ -3,6 +3,7 @@ package io.cyxcloud.server.machine.run;
 import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.placement.selection.core.Protection;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
@@ -22,6 +23,7 @@ import io.cyxcloud.server.machine.peer.PeerService;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.process.StartupWatch;
 import io.cyxcloud.server.roles.RoleKind;
+import io.cyxcloud.server.status.LogRedundancyReader;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -220,8 +222,19 @@ public final class Machine implements AutoCloseable {
     }
 
     /** Describes the scheme, the capacity and what may fail. The machine must have started. */
-    public List<String> protection() {
-        return Protection.of(requireNonNull(context).cluster().map()).lines();
+    public List<String> protection() throws IOException, InterruptedException {
+        ClusterMap map = requireNonNull(context).cluster().map();
+        List<String> lines = new ArrayList<>(Protection.of(map).lines());
+        if (!files.isFounded() && map.nodes().size() > 1) {
+            lines.add(
+                    "Data from before a change of disks may have another scheme: see 'cyxcloud status'.");
+        }
+        try (var log = new LogRedundancyReader(plan.shared().load().kafka())) {
+            lines.add("Log: " + log.read().summary() + ".");
+        } catch (LogUnavailableException e) {
+            LOG.warn("cannot read the state of the log's replicas: {}", e.getMessage());
+        }
+        return lines;
     }
 
     private void connectToPeers() throws IOException {
