@@ -103,8 +103,12 @@ final class TopicChecks {
 
     /** Compares a topic's settings with those of a new topic with the same replication factor. */
     static List<Diagnosis> settings(Topic<?> topic, int replicas, Config config) {
-        List<Diagnosis> found =
-                compare(topic.name(), TopicDefinition.settings(topic, replicas), config);
+        Map<String, String> expected = new HashMap<>(TopicDefinition.settings(topic, replicas));
+        ConfigEntry minInSync = config.get("min.insync.replicas");
+        if (minInSync != null && String.valueOf(replicas).equals(minInSync.value())) {
+            expected.remove(minInSync.name()); // two machines need all three replicas (D237)
+        }
+        List<Diagnosis> found = compare(topic.name(), expected, config);
         ConfigEntry size = config.get(TopicDefinition.RETENTION_BYTES);
         if (TopicDefinition.expiresBySize(topic) && size != null && "-1".equals(size.value())) {
             found.add(

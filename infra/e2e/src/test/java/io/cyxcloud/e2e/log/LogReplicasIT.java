@@ -103,6 +103,9 @@ class LogReplicasIT {
                 "3 of 3 replicas in sync on %s; any one replica may fail, but not their machine";
         awaitLog("resumed with more disks", onThreeDisks.formatted("m2-d1, m2-d2, m2-d3"));
 
+        failWrite(directory.resolve("c/log/m2-d2"), "m2-d2");
+        awaitLog("an I/O error", onThreeDisks.formatted("m2-d1, m2-d2, m2-d3"));
+
         Files.move(directory.resolve("b"), directory.resolve("lost"));
         DirectoryTree.delete(directory.resolve("lost"));
         awaitLog("a lost disk", onThreeDisks.formatted("m2-d2, m2-d3, m2-d4"));
@@ -175,6 +178,19 @@ class LogReplicasIT {
             admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3))).all().get();
             var _ = link.createTopics();
             transactions.initTransactions();
+        }
+    }
+
+    /** Keeps a replica from creating a partition, which makes Kafka try to halt this JVM. */
+    private void failWrite(Path replica, String name) throws Exception {
+        Path obstacle = Files.createFile(replica.resolve("blocked-0"));
+        try (LogRedundancyReader reader = new LogRedundancyReader(kafka());
+                Admin admin = Admin.create(BrokerLink.access(kafka()).with(Map.of()))) {
+            var _ = admin.createTopics(List.of(new NewTopic("blocked", 1, (short) 1)));
+            await().atMost(WAIT_MAX)
+                    .ignoreExceptions()
+                    .until(() -> reader.read().summary().contains(name + " (down)"));
+            Files.delete(obstacle);
         }
     }
 
