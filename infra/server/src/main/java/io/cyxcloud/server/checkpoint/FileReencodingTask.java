@@ -12,10 +12,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Rewrites the system files whose scheme no longer fits the cluster. It rewrites one file per call,
- * so that backups of the log continue. Confined to the leader's thread.
+ * Rewrites the system files whose scheme no longer fits the cluster. It returns after a few
+ * seconds, so that backups of the log continue. Confined to the leader's thread.
  */
 public final class FileReencodingTask implements LeaderTask {
+    private static final Duration RUN_MAX = Duration.ofSeconds(2);
+
     private final ClusterFiles files;
     private final Supplier<ClusterMap> map;
     private final long afterMs;
@@ -45,7 +47,8 @@ public final class FileReencodingTask implements LeaderTask {
             // The backoff applies if these files are still outdated after their rewrite.
             schedule.passEnded(pending.isEmpty() ? Outcome.NOTHING_LEFT : Outcome.BLOCKED, nowMs);
         }
-        if (!pending.isEmpty()) {
+        long startNanos = System.nanoTime();
+        while (!pending.isEmpty() && System.nanoTime() - startNanos < RUN_MAX.toNanos()) {
             var _ = files.rewrite(pending.removeFirst());
         }
     }
