@@ -235,6 +235,17 @@ final class DiskMonitor {
         if (missing.isPresent()) {
             return Optional.of("is not used, because %s is not mounted".formatted(missing.get()));
         }
+        // Retirement is final, and several empty disks are more likely to be wrongly mounted.
+        List<DiskEntry> absent =
+                roster.self().memberDisks().stream().filter(old -> find(old).isEmpty()).toList();
+        if (absent.size() > 1
+                && absent.stream().anyMatch(old -> old.path().equals(bay.path().toString()))) {
+            return Optional.of(
+                    ("is empty, but is not used, because several disks are missing: %s. Bring them"
+                                    + " back, or run 'cyxcloud machine remove --lost' for those"
+                                    + " that are gone for good")
+                            .formatted(absent.stream().map(roster.self()::nameOf).toList()));
+        }
         var _ = bay.prepare(blank);
         UUID id = UUID.randomUUID();
         roster.updateSelf(self -> withNewDisk(self, id, bay.path(), blank.mount()));

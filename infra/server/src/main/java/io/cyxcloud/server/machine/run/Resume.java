@@ -10,6 +10,8 @@ import io.cyxcloud.server.machine.log.ForcedQuorum;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -39,6 +41,7 @@ final class Resume {
                                 .formatted(other.name(), other.address()));
             }
         }
+        requireOneLoss(before, self);
         ForcedQuorum quorum =
                 ForcedQuorum.plan(withoutMissing(before, self), self, files.disks().healthy());
         var _ = files.roster().update(roster -> withoutMissing(roster, self));
@@ -46,6 +49,27 @@ final class Resume {
         report.accept(
                 "Resuming with the disks of %s only. Do not use --resume for later starts."
                         .formatted(files.roster().identity().name()));
+    }
+
+    /** Removal is final, and no scheme is certain to survive more than one loss. */
+    private static void requireOneLoss(Roster roster, int self) {
+        List<String> missing = new ArrayList<>();
+        for (MachineEntry machine : roster.members()) {
+            if (machine.number() == self) {
+                machine.memberDisks().stream()
+                        .filter(disk -> disk.state() == DiskState.FAILED)
+                        .forEach(disk -> missing.add(machine.nameOf(disk).toString()));
+            } else if (!machine.memberDisks().isEmpty()) {
+                missing.add(machine.name());
+            }
+        }
+        if (missing.size() > 1) {
+            throw new OperatorException(
+                    ("--resume declares one disk or machine lost, but several are missing: %s."
+                                    + " Start without --resume, and bring them back or use"
+                                    + " 'cyxcloud machine remove --lost'")
+                            .formatted(missing));
+        }
     }
 
     /** Removes the other machines, and retires this machine's failed disks. */

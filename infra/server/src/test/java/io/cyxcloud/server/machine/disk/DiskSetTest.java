@@ -194,6 +194,24 @@ class DiskSetTest {
     }
 
     @Test
+    void noDiskIsReplacedWhileSeveralAreMissing() throws Exception {
+        start("a", "b", "c");
+        closeAll();
+        Files.move(root.resolve("a"), root.resolve("a-away"));
+        DirectoryTree.delete(root.resolve("b"));
+
+        Started machine = start("a", "b", "c");
+        machine.rounds(4);
+        assertThat(machine.states()).containsExactly("d1 FAILED", "d2 FAILED", "d3 ACTIVE");
+        assertThat(machine.disks.problems()).hasSize(2).allMatch(p -> p.contains("m1-d1, m1-d2"));
+
+        Files.move(root.resolve("a-away"), root.resolve("a"));
+        machine.rounds(4);
+        assertThat(machine.states())
+                .containsExactly("d1 ACTIVE", "d2 RETIRED", "d3 ACTIVE", "d4 ACTIVE");
+    }
+
+    @Test
     void aDiskThatLostOnlyItsLabelIsNotFormatted() throws Exception {
         Started machine = start("a", "b");
         Disk disk = machine.disks.healthy().getFirst();
