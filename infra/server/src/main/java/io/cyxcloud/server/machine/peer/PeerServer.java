@@ -6,11 +6,16 @@ import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +46,10 @@ final class PeerServer implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket();
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
+
+    /** The connections that have not sent their request yet, oldest first. Guarded by itself. */
+    private final Set<Socket> waiting = new LinkedHashSet<>();
+
     private final PeerSockets sockets;
     private final IntPredicate isRemoved;
     private final List<Route<?, ?>> routes;
@@ -89,10 +98,13 @@ final class PeerServer implements AutoCloseable {
         while (!listener.isClosed()) {
             try {
                 Socket socket = listener.accept();
-                if (connections.size() >= CONNECTIONS_MAX) {
+                if (connections.size() >= CONNECTIONS_MAX && !evictOne()) {
                     socket.close();
                 } else {
                     connections.add(socket);
+                    synchronized (waiting) {
+                        waiting.add(socket);
+                    }
                     Thread.ofVirtual().name("peer-request").start(() -> serve(socket));
                 }
             } catch (IOException e) {
@@ -100,6 +112,37 @@ final class PeerServer implements AutoCloseable {
                     LockSupport.parkNanos(ACCEPT_BACKOFF.toNanos());
                 }
             }
+        }
+    }
+
+    /**
+     * Closes the oldest waiting connection of the address that has the most, so that a stranger's
+     * idle connections cannot keep the machines out. Returns false if none is waiting.
+     */
+    private boolean evictOne() {
+        Socket victim;
+        synchronized (waiting) {
+            if (waiting.isEmpty()) {
+                return false;
+            }
+            Map<InetAddress, Integer> counts = new HashMap<>();
+            waiting.forEach(one -> counts.merge(one.getInetAddress(), 1, Integer::sum));
+            int most = Collections.max(counts.values());
+            victim =
+                    waiting.stream()
+                            .filter(one -> counts.getOrDefault(one.getInetAddress(), 0) == most)
+                            .findFirst()
+                            .orElseThrow();
+            waiting.remove(victim);
+        }
+        connections.remove(victim);
+        PeerFrame.closeQuietly(victim);
+        return true;
+    }
+
+    private void stopWaiting(Socket socket) {
+        synchronized (waiting) {
+            waiting.remove(socket);
         }
     }
 
@@ -114,12 +157,14 @@ final class PeerServer implements AutoCloseable {
                     PeerFrame.read(
                             tls, peer.isPresent() ? PeerFrame.SIZE_BYTES_MAX : ANONYMOUS_BYTES_MAX);
             read.complete(true);
+            stopWaiting(socket);
             respond(peer, request).write(tls);
         } catch (IOException | InterruptedException e) {
             LOG.debug("a peer connection from {} failed", socket.getInetAddress(), e);
         } finally {
             read.complete(true);
             written.complete(true);
+            stopWaiting(socket);
             connections.remove(socket);
         }
     }

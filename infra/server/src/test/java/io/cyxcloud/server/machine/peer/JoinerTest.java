@@ -14,6 +14,7 @@ import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -67,6 +68,20 @@ class JoinerTest {
         Joiner.requireSameCluster("@" + directory.resolve("absent"), UUID.randomUUID());
         assertThatThrownBy(() -> Joiner.requireSameCluster(token, UUID.randomUUID()))
                 .hasMessageContaining("left untouched");
+    }
+
+    @Test
+    void idleConnectionsDoNotKeepCallersOut() throws Exception {
+        TestMachine first = machine().found();
+        List<Socket> idle = new ArrayList<>();
+        try {
+            for (int i = 0; i < 130; i++) {
+                idle.add(new Socket(first.address, TestMachine.PORTS.peer()));
+            }
+            assertThat(first.admin().roster().members()).hasSize(1);
+        } finally {
+            idle.forEach(PeerFrame::closeQuietly);
+        }
     }
 
     @Test
