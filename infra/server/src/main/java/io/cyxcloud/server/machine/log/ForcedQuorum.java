@@ -53,12 +53,20 @@ public final class ForcedQuorum {
     public static ForcedQuorum plan(Roster roster, int machine, List<Disk> disks)
             throws IOException {
         List<Survivor> survivors = read(roster, disks);
+        Comparator<Survivor> byProgress =
+                Comparator.comparingInt(Survivor::lastEpoch).thenComparingLong(Survivor::endOffset);
+        // A disk that was away does not know that the log has continued without it.
+        Set<Integer> latestVoters =
+                survivors.stream()
+                        .filter(one -> !one.voters().isEmpty())
+                        .max(byProgress)
+                        .map(Survivor::voters)
+                        .orElse(Set.of());
         Survivor best =
                 survivors.stream()
                         .filter(one -> one.voters().contains(one.id()))
-                        .max(
-                                Comparator.comparingInt(Survivor::lastEpoch)
-                                        .thenComparingLong(Survivor::endOffset))
+                        .filter(one -> latestVoters.contains(one.id()))
+                        .max(byProgress)
                         .orElseThrow(
                                 () -> refuse("no disk here has a complete replica of the log"));
         Set<Integer> voters = best.voters();
