@@ -2,10 +2,11 @@ package io.cyxcloud.server.machine.log;
 
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.server.broker.ReplicaServer;
-import io.cyxcloud.server.broker.ReplicaSetting;
 import io.cyxcloud.server.broker.ReplicaSetting.Address;
+import io.cyxcloud.server.broker.ReplicaSetting;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.machine.core.MachineEntry;
+import io.cyxcloud.server.machine.core.MachineState;
 import io.cyxcloud.server.machine.core.PortBlock;
 import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.disk.Disk;
@@ -16,6 +17,7 @@ import io.cyxcloud.server.machine.log.core.LogState;
 import io.cyxcloud.server.machine.log.core.SlotPlanner;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -253,8 +255,21 @@ public final class LogReplicas implements AutoCloseable {
                         new Address(self.address(), ports.logExternal(slot)),
                         LogAddresses.controllers(roster.current()),
                         tls,
+                        removedNames(),
                         config.broker().segmentSize());
         return new Replica(disk, slot, setting, this::newAdmin, changes::release);
+    }
+
+    /** A machine that was declared lost may still run, even with a quorum of its own (D240). */
+    private List<String> removedNames() {
+        List<String> names = new ArrayList<>();
+        for (MachineEntry machine : roster.current().machines()) {
+            if (machine.state() == MachineState.REMOVED) {
+                names.add(machine.name());
+                machine.disks().forEach(disk -> names.add(machine.nameOf(disk).toString()));
+            }
+        }
+        return names;
     }
 
     private LogAdmin newAdmin() {
