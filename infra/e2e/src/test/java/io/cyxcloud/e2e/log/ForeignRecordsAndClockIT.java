@@ -140,7 +140,7 @@ class ForeignRecordsAndClockIT {
     }
 
     private void otherReadersSkipForeignRecords(TestCluster cluster) throws Exception {
-        KafkaEmittedOffsets last = new KafkaEmittedOffsets(kafka(cluster));
+        KafkaEmittedOffsets last = new KafkaEmittedOffsets(() -> kafka(cluster));
         assertThat(last.clusterMap().nodes()).hasSize(14);
         assertThat(last.sourceOffset(Topics.BUCKET_EVENTS, 0)).isNotNegative();
         assertThat(cli(0, "usage", "--open", "--json")).isNotEmpty();
@@ -152,7 +152,7 @@ class ForeignRecordsAndClockIT {
                     new LogRestore(other.kafka(), _ -> {})
                             .run(new DirectoryBackupStore(Path.of(export)));
             KafkaAccess imported = other.access();
-            assertThat(new KafkaEmittedOffsets(imported).clusterMap().nodes()).hasSize(14);
+            assertThat(new KafkaEmittedOffsets(() -> imported).clusterMap().nodes()).hasSize(14);
         }
     }
 

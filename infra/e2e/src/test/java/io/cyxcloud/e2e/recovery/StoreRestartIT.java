@@ -252,7 +252,7 @@ class StoreRestartIT {
                     new KafkaStreams(
                             topology(),
                             kafka.with(properties()),
-                            new FoldClients(APPLICATION, evidence, stores));
+                            new FoldClients(APPLICATION, evidence, stores, () -> kafka));
             streams.setGlobalStateRestoreListener(this);
             streams.setUncaughtExceptionHandler(_ -> StreamThreadExceptionResponse.REPLACE_THREAD);
             instances.add(this);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,17 +20,24 @@ public final class ConsoleClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final HttpClient client = HttpClient.newHttpClient();
-    private final TestCluster cluster;
+    private final URI console;
 
     private String cookie = "";
 
     public ConsoleClient(TestCluster cluster) throws IOException, InterruptedException {
-        this.cluster = cluster;
+        this(
+                URI.create("http://127.0.0.1:" + cluster.roles().ports().console()),
+                cluster.roles().credentials());
+    }
+
+    public ConsoleClient(URI console, RootCredentials credentials)
+            throws IOException, InterruptedException {
+        this.console = console;
         String pair =
                 Json.MAPPER
                         .createObjectNode()
-                        .put("accessKey", cluster.roles().credentials().accessKey())
-                        .put("secret", cluster.roles().credentials().secret())
+                        .put("accessKey", credentials.accessKey())
+                        .put("secret", credentials.secret())
                         .toString();
         String set =
                 client.send(
@@ -56,10 +64,7 @@ public final class ConsoleClient implements AutoCloseable {
     }
 
     private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(
-                        URI.create(
-                                "http://127.0.0.1:%d/api/%s"
-                                        .formatted(cluster.roles().ports().console(), path)))
+        return HttpRequest.newBuilder(console.resolve("/api/" + path))
                 .timeout(TIMEOUT)
                 .header("Cookie", cookie);
     }

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
 
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
+    private final KafkaAccess kafka;
     private final AdminClientConfig security;
     private final Consumer<byte[], byte[]> lookup;
     private final EndOffsetRequestQueue unrouted = new EndOffsetRequestQueue();
@@ -53,6 +56,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
     private final Map<Integer, BrokerEndOffsetFetcher> witnesses = new ConcurrentHashMap<>();
     private final Map<TopicPartition, LeaderLease> leases = new ConcurrentHashMap<>();
     private final Thread thread;
+    private volatile String leaderAddresses = "";
     private volatile long lastResponseNs = System.nanoTime();
 
     public KafkaEndOffsets(KafkaAccess kafka) {
@@ -71,6 +75,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
      */
     KafkaEndOffsets(KafkaAccess kafka, Consumer<byte[], byte[]> lookup) {
         this.security = new AdminClientConfig(kafka.with(Map.of()));
+        this.kafka = kafka;
         this.lookup = lookup;
         this.thread = Thread.ofPlatform().daemon().name("log-leaders").start(this::run);
     }
@@ -102,6 +107,15 @@ public final class KafkaEndOffsets implements EndOffsetSource {
 
     private LeaderLease lease(TopicPartition partition) {
         return leases.computeIfAbsent(partition, _ -> new LeaderLease(System::nanoTime));
+    }
+
+    /**
+     * Returns settings for a new client that name only the brokers that currently lead partitions,
+     * if they are known. With the configured list, it might first wait for a lost broker.
+     */
+    public KafkaAccess liveBrokers() {
+        String addresses = leaderAddresses;
+        return addresses.isEmpty() ? kafka : new KafkaAccess(addresses, kafka.properties());
     }
 
     /** Returns the time since any broker last responded. */
@@ -149,6 +163,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
         try {
             Map<String, List<PartitionInfo>> topics = lookup.listTopics(METADATA_TIMEOUT);
             lastResponseNs = System.nanoTime();
+            leaderAddresses = leaderAddresses(topics);
             // Probe even without a waiting reader, to learn a new leader's epoch before the old
             // leader returns.
             for (TopicPartition known : epochs.keySet()) {
@@ -157,6 +172,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
             batch.forEach(
                     (partition, result) -> forward(find(topics, partition), partition, result));
         } catch (RuntimeException | Error e) {
+            leaderAddresses = "";
             // Keep the thread alive, because its death would go unnoticed.
             batch.values().forEach(result -> result.completeExceptionally(e));
         }
@@ -214,6 +230,16 @@ public final class KafkaEndOffsets implements EndOffsetSource {
             known.close();
         }
         return fetcher;
+    }
+
+    private static String leaderAddresses(Map<String, List<PartitionInfo>> topics) {
+        return topics.values().stream()
+                .flatMap(List::stream)
+                .map(PartitionInfo::leader)
+                .filter(leader -> leader != null && !leader.isEmpty())
+                .distinct()
+                .map(leader -> Utils.formatAddress(leader.host(), leader.port()))
+                .collect(Collectors.joining(","));
     }
 
     private static @Nullable PartitionInfo find(

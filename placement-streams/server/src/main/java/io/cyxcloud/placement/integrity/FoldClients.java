@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.integrity;
 
+import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.StreamsClients;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.runtime.LogEvidence;
@@ -8,10 +9,12 @@ import io.cyxcloud.placement.store.live.ChangelogWrites;
 import io.cyxcloud.placement.store.live.LiveStores;
 import io.cyxcloud.placement.store.live.RestoreConsumer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -20,6 +23,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -38,8 +42,19 @@ public final class FoldClients extends StreamsClients implements SourceSeek {
     private final Set<String> derived;
     private final LogEvidence evidence;
     private final LiveStores stores;
+    private final Supplier<KafkaAccess> live;
 
-    public FoldClients(String applicationId, LogEvidence evidence, LiveStores stores) {
+    /**
+     * Creates the supplier.
+     *
+     * @param live names the brokers for a new producer, which a thread opens after a failover
+     */
+    public FoldClients(
+            String applicationId,
+            LogEvidence evidence,
+            LiveStores stores,
+            Supplier<KafkaAccess> live) {
+        this.live = live;
         this.derived = Set.copyOf(DerivedTopics.names(applicationId));
         this.evidence = evidence;
         this.stores = stores;
@@ -91,7 +106,9 @@ public final class FoldClients extends StreamsClients implements SourceSeek {
     public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
         ChangelogWrites writes = new ChangelogWrites(stores);
         OffsetCommits commits = new OffsetCommits(Topics.HEARTBEATS.name());
-        return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer()) {
+        Map<String, Object> direct = new HashMap<>(config);
+        direct.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, live.get().bootstrapServers());
+        return new KafkaProducer<>(direct, new ByteArraySerializer(), new ByteArraySerializer()) {
             @Override
             public void beginTransaction() {
                 super.beginTransaction();

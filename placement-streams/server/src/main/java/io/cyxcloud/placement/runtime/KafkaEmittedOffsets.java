@@ -11,6 +11,7 @@ import io.cyxcloud.events.value.ClusterMap;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -23,10 +24,11 @@ public final class KafkaEmittedOffsets implements EmittedOffsets {
 
     private final BurstClient<RecordCursor> cursor; // used under the lock of this instance
 
-    public KafkaEmittedOffsets(KafkaAccess kafka) {
+    /** Takes the settings of each new client from {@code kafka}. */
+    public KafkaEmittedOffsets(Supplier<KafkaAccess> kafka) {
         this.cursor =
                 new BurstClient<>(
-                        () -> RecordCursor.committed(kafka, TIMEOUT), RecordCursor::close);
+                        () -> RecordCursor.committed(kafka.get(), TIMEOUT), RecordCursor::close);
     }
 
     @Override

@@ -85,11 +85,11 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
             CheckpointSource checkpoints) {
         this.endpoint = config.endpoint();
         this.log = log;
-        FoldLimits limits = limits(config.rules(), kafka, log);
+        FoldLimits limits = limits(config.rules(), log);
         stores =
                 new LiveStores(
                         storeSettings(config),
-                        new KafkaChangelogs(kafka),
+                        new KafkaChangelogs(kafka, this::liveBrokers),
                         checkpoints,
                         served.evidence()::report,
                         this::isSettled);
@@ -304,7 +304,8 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
     }
 
     private KafkaStreams newStreams(PlacementConfig config, KafkaAccess kafka, FoldLimits limits) {
-        FoldClients clients = new FoldClients(applicationId(), served.evidence(), stores);
+        FoldClients clients =
+                new FoldClients(applicationId(), served.evidence(), stores, this::liveBrokers);
         KafkaStreams streams =
                 new KafkaStreams(
                         PlacementTopology.build(served, limits, clients, stores::supplier),
@@ -332,14 +333,18 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
                 config.retention());
     }
 
-    private static FoldLimits limits(PlacementRules rules, KafkaAccess kafka, EventLog log) {
+    private KafkaAccess liveBrokers() {
+        return endOffsets.liveBrokers();
+    }
+
+    private FoldLimits limits(PlacementRules rules, EventLog log) {
         return new FoldLimits(
                 rules.membership(),
                 rules.garbage(),
                 log.partitionCount(Topics.OBJECT_COMMANDS),
                 log.partitionCount(Topics.PLACEMENTS),
                 partition -> sendIdleTick(log, partition),
-                new KafkaEmittedOffsets(kafka));
+                new KafkaEmittedOffsets(this::liveBrokers));
     }
 
     private static void sendIdleTick(EventLog log, int partition) {

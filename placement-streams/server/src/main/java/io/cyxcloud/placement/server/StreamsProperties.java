@@ -51,6 +51,12 @@ final class StreamsProperties {
     /** After this timeout, the client abandons an unresponsive broker and tries another. */
     private static final int REQUEST_TIMEOUT_MS = 3_000;
 
+    /**
+     * Clients keep connecting to a lost coordinator until it is replaced, and notice that only
+     * between attempts. Kafka doubles the time of each attempt, up to 30 s by default.
+     */
+    private static final int CONNECT_TIMEOUT_MS = 1_500;
+
     /** Lets idle clients discover a lost broker early, instead of one by one during a rebalance. */
     private static final int METADATA_MAX_AGE_MS = 2_000;
 
@@ -134,6 +140,8 @@ final class StreamsProperties {
     private static void configureStandbys(GroupConfig group, Map<String, Object> p) {
         p.putAll(StreamsClients.stallTimeouts(TRANSACTION_TIMEOUT_MS));
         p.put(StreamsConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
+        p.put(ConsumerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, CONNECT_TIMEOUT_MS);
+        p.put(ConsumerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, CONNECT_TIMEOUT_MS);
         p.put(StreamsConfig.METADATA_MAX_AGE_CONFIG, METADATA_MAX_AGE_MS);
         p.put(StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG, group.standbys());
         p.put(StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG, RECOVERY_LAG_MAX_RECORDS);

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -31,6 +32,11 @@ public final class KafkaChangelogs implements Changelogs {
     private final BurstClient<RecordCursor> cursor; // used under cursorLock
 
     public KafkaChangelogs(KafkaAccess kafka) {
+        this(kafka, () -> kafka);
+    }
+
+    /** Takes the settings of each new client from {@code live}, except in {@link #connectAgain}. */
+    public KafkaChangelogs(KafkaAccess kafka, Supplier<KafkaAccess> live) {
         this.kafka = kafka;
         Map<String, Integer> timeouts =
                 Map.of(
@@ -40,11 +46,11 @@ public final class KafkaChangelogs implements Changelogs {
                         (int) TIMEOUT.toMillis());
         this.admin =
                 new BurstClient<>(
-                        () -> Admin.create(kafka.with(timeouts)),
+                        () -> Admin.create(live.get().with(timeouts)),
                         idle -> idle.close(Duration.ZERO));
         this.cursor =
                 new BurstClient<>(
-                        () -> RecordCursor.uncommitted(kafka, TIMEOUT), RecordCursor::close);
+                        () -> RecordCursor.uncommitted(live.get(), TIMEOUT), RecordCursor::close);
     }
 
     @Override
