@@ -53,7 +53,8 @@ final class StreamsProperties {
 
     /**
      * Clients keep connecting to a lost coordinator until it is replaced, and notice that only
-     * between attempts. Kafka doubles the time of each attempt, up to 30 s by default.
+     * between attempts. Kafka doubles the time of each attempt, which includes the TLS handshake,
+ * so the limit must leave time for a busy broker.
      */
     private static final int CONNECT_TIMEOUT_MS = 1_500;
 
@@ -141,7 +142,7 @@ final class StreamsProperties {
         p.putAll(StreamsClients.stallTimeouts(TRANSACTION_TIMEOUT_MS));
         p.put(StreamsConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
         p.put(ConsumerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, CONNECT_TIMEOUT_MS);
-        p.put(ConsumerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, CONNECT_TIMEOUT_MS);
+        p.put(ConsumerConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MAX_MS_CONFIG, REQUEST_TIMEOUT_MS);
         p.put(StreamsConfig.METADATA_MAX_AGE_CONFIG, METADATA_MAX_AGE_MS);
         p.put(StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG, group.standbys());
         p.put(StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG, RECOVERY_LAG_MAX_RECORDS);

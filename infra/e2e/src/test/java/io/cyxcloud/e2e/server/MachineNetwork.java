@@ -1,0 +1,107 @@
+package io.cyxcloud.e2e.server;
+
+import io.cyxcloud.e2e.support.Shell;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Network namespaces on one switch, which the test can reach too. Needs root, {@code ip} and {@code
+ * iptables}. The switch has its own namespace, so the host's firewall does not apply to it.
+ */
+final class MachineNetwork implements AutoCloseable {
+    private static final String SWITCH =
+            """
+            ip -n $1 link add switch type bridge
+            ip -n $1 link set switch up
+            ip link add $1 type veth peer name test netns $1
+            ip -n $1 link set test master switch up
+            ip addr add $2/24 dev $1
+            ip link set $1 up
+            """;
+
+    private static final String MACHINE =
+            """
+            ip -n $1 link add $2 type veth peer name eth0 netns $2
+            ip -n $1 link set $2 master switch up
+            ip -n $2 link set lo up
+            ip -n $2 link set eth0 up
+            """;
+
+    private static final String ADDRESS =
+            """
+            ip -n $1 addr flush dev eth0
+            ip -n $1 addr add $2/24 dev eth0
+            ip -n $1 route add default via $3
+            """;
+
+    private static final String PARTITION =
+            """
+            ip netns exec $1 iptables -A INPUT -i eth0 ! -s $2 -j DROP
+            ip netns exec $1 iptables -A OUTPUT -o eth0 ! -d $2 -j DROP
+            """;
+
+    private final String name = "cyxs" + ProcessHandle.current().pid();
+
+    /** From the range that RFC 2544 reserves for tests. */
+    private final String subnet = "198.18." + ProcessHandle.current().pid() % 256 + ".";
+
+    private final String testAddress = subnet + 1;
+    private final List<String> namespaces = new ArrayList<>();
+    private int addressCount = 1;
+
+    MachineNetwork() throws IOException {
+        addNamespace(name);
+        try {
+            run(SWITCH, name, testAddress);
+        } catch (IOException | AssertionError e) {
+            run("ip netns del $1", name);
+            throw e;
+        }
+    }
+
+    /** Adds a machine without an address, and returns the name of its namespace. */
+    String addMachine() throws IOException {
+        String machine = name + "-" + namespaces.size();
+        addNamespace(machine);
+        run(MACHINE, name, machine);
+        return machine;
+    }
+
+    /** Replaces a machine's IP address with one that has not been used, and returns that. */
+    String assignAddress(String machine) throws IOException {
+        String address = subnet + ++addressCount;
+        run(ADDRESS, machine, address, testAddress);
+        return address;
+    }
+
+    /** Silently drops all packets between a machine and the others. The test still reaches it. */
+    void partition(String machine) throws IOException {
+        run(PARTITION, machine, testAddress);
+    }
+
+    void heal(String machine) throws IOException {
+        run("ip netns exec $1 iptables -F", machine);
+    }
+
+    /** Removes everything. The machines' processes must have ended. */
+    @Override
+    public void close() throws IOException {
+        // The kernel removes a namespace's links later, and the next test needs the name at once.
+        run("ip link del $1", name);
+        for (String namespace : namespaces) {
+            run("ip netns del $1", namespace);
+        }
+    }
+
+    private void addNamespace(String namespace) throws IOException {
+        run("ip netns add $1", namespace);
+        namespaces.add(namespace);
+    }
+
+    private static void run(String script, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of("sh", "-ec", script, "sh"));
+        command.addAll(List.of(arguments));
+        Shell.run(command.toArray(String[]::new));
+    }
+}

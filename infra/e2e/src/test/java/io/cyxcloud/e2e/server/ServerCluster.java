@@ -1,0 +1,280 @@
+package io.cyxcloud.e2e.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.e2e.support.ConsoleClient;
+import io.cyxcloud.e2e.support.ShortLivedJvmFlags;
+import io.cyxcloud.testkit.Seeds;
+import io.cyxcloud.testkit.cluster.TestInstallation;
+import io.cyxcloud.testkit.cluster.TestServer;
+import io.cyxcloud.testkit.cluster.VerifiedLoad;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
+
+/** Servers in network namespaces, on the default ports, under a {@link VerifiedLoad}. */
+final class ServerCluster implements AutoCloseable {
+    static final String BUCKET = "load";
+
+    /** The documented time within which requests resume. Only the long profile asserts it. */
+    private static final Duration OUTAGE_MAX = Duration.ofSeconds(15);
+
+    /** Brings background work forward. Failure detection and failover keep their defaults. */
+    private static final List<String> OPTIONS =
+            Stream.of(
+                            "ingest.packAfter=5s",
+                            "ingest.packEvery=5s",
+                            "placement.drainMin=5s",
+                            "repair.reencodeAfter=2s",
+                            "repair.reencodeKeepOld=2s", "repair.reencodeBytesPerHour=1000GB")
+                    .flatMap(setting -> Stream.of("--set", setting))
+                    .toList();
+
+    /** Several servers that have just started share two cores. */
+private static final List<String> JAVA_FLAGS = List.of("-XX:TieredStopAtLevel=1", "-XX:-BytecodeVerificationRemote", "-Xms320m");
+
+/** A server and its place in the network. */
+    final class Machine {
+        private final String namespace = network.addMachine();
+        private final TestServer server;
+        private String address = network.assignAddress(namespace);
+
+        private Machine(List<String> wrapper) throws IOException {
+            List<String> command = new ArrayList<>(wrapper);
+            // Unlike 'ip netns exec', nsenter leaves the control groups visible.
+            command.addAll(
+                    List.of("nsenter", "--net=/run/netns/" + namespace, launcher.toString()));
+            server =
+                    new TestServer(
+                            command,
+                            JAVA_FLAGS,
+                            directory.resolve("m" + (machines.size() + 1)));
+        }
+
+        TestServer server() {
+            return server;
+        }
+
+        URI endpoint() {
+            return URI.create("http://" + address + ":9000");
+        }
+
+        /** Starts the server, and returns at once. */
+        void start(String... options) throws IOException {
+            server.start(Stream.concat(OPTIONS.stream(), Stream.of(options)).toList());
+        }
+
+        void partition() throws IOException {
+            network.partition(namespace);
+        }
+
+        void heal() throws IOException {
+            network.heal(namespace);
+        }
+
+        void changeAddress() throws IOException {
+            address = network.assignAddress(namespace);
+        }
+
+        @Override
+        public String toString() {
+            return server.toString();
+        }
+    }
+
+    private final Path directory;
+    private final Path launcher;
+    private final MachineNetwork network;
+    private final List<Machine> machines = new ArrayList<>();
+    private final List<Machine> serving = new ArrayList<>();
+    private final List<String> slowSteps = new ArrayList<>();
+    private final long startNs = System.nanoTime();
+    private @Nullable VerifiedLoad load;
+    private boolean finished;
+
+    ServerCluster(Path directory) throws IOException {
+        this.directory = directory;
+        this.launcher = TestInstallation.create(directory.resolve("installation"));
+        this.network = new MachineNetwork();
+    }
+
+    /**
+     * Starts the first machine.
+     *
+     * @param wrapper precedes the machine's command lines
+     */
+    Machine found(int diskCount, List<String> wrapper) throws IOException {
+        Machine first = add(diskCount, wrapper);
+        first.start("--bucket", BUCKET);
+        first.server.awaitReady();
+        serving.add(first);
+        return first; }
+
+void startLoad() {
+load = new VerifiedLoad(endpoints(), BUCKET, Seeds.next());
+var _ = awaitRound("load started");
+}
+
+    /** Starts a new machine with a token, and returns at once. */
+    Machine join(int diskCount) throws IOException, InterruptedException {
+        String token = anyServer().output("join-token").strip();
+        Machine joining = add(diskCount, List.of());
+        joining.start("--join", token);
+        return joining;
+    }
+
+    VerifiedLoad load() {
+        return Objects.requireNonNull(load);
+    }
+
+    /** Returns a server that receives requests. */
+    TestServer anyServer() {
+        return serving.getFirst().server;
+    }
+
+    /** Sends no more requests to a machine. */
+    void withdraw(Machine machine) {
+        serving.remove(machine);
+        load().use(endpoints());
+    }
+
+    /** Waits until a machine has started, and sends requests to it. */
+    void admit(Machine machine) {
+        machine.server.awaitReady();
+        serving.remove(machine);
+        serving.add(machine);
+        if (load != null) {
+load.use(endpoints());
+}
+    }
+
+    /** Waits until all kinds of requests succeed, and records how long the slowest one took. */
+    void resumed(String step) {
+        Duration longest = awaitRound(step);
+        if (longest.compareTo(OUTAGE_MAX) > 0) {
+            slowSteps.add(step + ": " + longest);
+        }
+    }
+
+    /** Like {@link #resumed}, after an outage that lasts until an operator ends it. */
+    Duration awaitRound(String step) {
+        try {
+            load().awaitRound();
+        } finally {
+            serving.forEach(machine -> machine.server.requireAlive());
+        }
+        Duration longest = load().takeLongestWait();
+        System.out.printf(
+                "at %d s, %s: the slowest request took %d ms%n",
+                Duration.ofNanos(System.nanoTime() - startNs).toSeconds(),
+                step,
+                longest.toMillis());
+        return longest;
+    }
+
+    /** Waits until all disks are in use, and the data and the log have their full redundancy. */
+    JsonNode awaitHealthy(int diskCount) throws IOException, InterruptedException {
+        return awaitStatus(status -> {
+            assertThat(status.path("state").asText())
+                    .as("%s", status.path("reasons"))
+                    .isEqualTo("healthy");
+            assertThat(status.path("nodes").findValuesAsText("health"))
+                    .filteredOn(health -> !health.equals("offline"))
+                    .hasSize(diskCount)
+                    .containsOnly("healthy");
+            assertThat(status.at("/redundancy/degraded").asInt(-1)).isZero();
+            JsonNode log = status.path("logReplicas");
+assertThat(log.path("replicas").size()).as("%s", log).isEqualTo(Math.min(3, diskCount));
+assertThat(log.path("inSync").asInt()).as("%s", log).isEqualTo(Math.min(3, diskCount));
+assertThat(log.findValuesAsText("voter")).as("%s", log).containsOnly("true");
+assertThat(log.path("hostLoss").asText()).as("%s", log).isEqualTo(switch (serving.size()) {
+case 1 -> "data_lost";
+case 2 -> "writes_stop";
+default -> "survived";
+});
+        });
+    }
+
+    /** Waits until all data is in this scheme, which must also be the one for new data. */
+    void awaitEncoded(String scheme) throws IOException, InterruptedException {
+        var _ =
+                awaitStatus(status -> {
+                    JsonNode encoding = status.path("encoding");
+                    assertThat(encoding.path("bytesLeft").asLong(-1)).as("%s", encoding).isZero();
+                    assertThat(encoding.path("schemes").findValuesAsText("scheme"))
+                            .containsOnly(scheme);
+                });
+    }
+
+    /** Waits until a status that was read after this call passes a check, and returns it. */
+    JsonNode awaitStatus(Consumer<JsonNode> check) throws IOException, InterruptedException {
+        long sinceMs = System.currentTimeMillis();
+        URI console = URI.create("http://" + serving.getFirst().address + ":9001");
+        JsonNode[] latest = new JsonNode[1];
+        ConditionFactory polling =
+                await().atMost(TestServer.WAIT_MAX)
+                        .pollInterval(Duration.ofMillis(250))
+                        .failFast(() -> serving.forEach(machine -> machine.server.requireAlive()));
+        // The console starts after the gateway.
+        try (ConsoleClient client =
+                polling.ignoreExceptionsInstanceOf(IOException.class)
+                        .until(() -> new ConsoleClient(console, TestServer.ROOT), _ -> true)) {
+            polling.untilAsserted(() -> {
+                latest[0] = client.getJson("status");
+                assertThat(latest[0].path("atMs").asLong())
+                        .as("%s", latest[0])
+                        .isGreaterThan(sinceMs);
+                check.accept(latest[0]);
+            });
+        }
+        return latest[0];
+    }
+
+    /** Stops the load, and reads back every acknowledged write. */
+    void finish() throws InterruptedException {
+        load().stop();
+        load().verifyAll();
+        finished = true;
+        if (Boolean.getBoolean("test.long")) {
+            assertThat(slowSteps).as("outages over %s", OUTAGE_MAX).isEmpty();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (network) {
+            if (load != null) {
+                load.close();
+            }
+            for (Machine machine : machines) {
+                machine.server.close();
+                if (!finished) {
+                    System.out.printf(
+                            "The output of %s ends with:%n%s%n",
+                            machine, machine.server.outputTail());
+                }
+            }
+        }
+    }
+
+    private List<URI> endpoints() {
+return serving.stream().map(Machine::endpoint).toList();
+}
+
+private Machine add(int diskCount, List<String> wrapper) throws IOException {
+        Machine machine = new Machine(wrapper);
+        machines.add(machine);
+        machine.server.addDisks(diskCount);
+        return machine;
+    }
+}

@@ -1,0 +1,96 @@
+package io.cyxcloud.e2e.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.e2e.server.ServerCluster.Machine;
+import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.testkit.cluster.TestServer;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One machine with four disks and 1 GiB of memory. */
+@Tag("faults")
+class ServerDisksIT {
+    private static final int DISK_COUNT = 4;
+
+    @Test
+    void losesEachDiskInTurn(@TempDir Path directory) throws Exception {
+        try (MemoryLimit memory = new MemoryLimit(1L << 30);
+                ServerCluster cluster = new ServerCluster(directory)) {
+            Machine machine = cluster.found(DISK_COUNT, memory.wrapper());
+            TestServer server = machine.server();
+            assertThat(server.output()).contains("RS(2,2)");
+            checkHealthEndpoints(machine);
+            checkSecondProcessIsRejected(server);
+            cluster.startLoad();
+var _ = cluster.awaitHealthy(DISK_COUNT);
+
+            for (int number = 1; number <= DISK_COUNT; number++) {
+                Path disk = server.disks().get(number - 1);
+                Path lost = Files.move(disk, directory.resolve("lost"));
+                awaitFailed(cluster, "m1-d" + number);
+                DirectoryTree.delete(lost);
+                cluster.resumed("disk " + number + " lost");
+
+                Files.createDirectories(disk);
+                var _ = cluster.awaitHealthy(DISK_COUNT);
+                cluster.resumed("disk " + number + " replaced");
+            }
+
+            server.stop();
+            machine.start("--bucket", ServerCluster.BUCKET);
+            cluster.admit(machine);
+            var _ = cluster.awaitRound("restart");
+            assertThat(server.output("status")).contains("RS(2,2)");
+            cluster.finish();
+        }
+    }
+
+    private static void awaitFailed(ServerCluster cluster, String node) throws Exception {
+        var _ =
+                cluster.awaitStatus(status -> {
+                    for (JsonNode one : status.path("nodes")) {
+                        if (one.path("id").asText().equals(node)) {
+                            assertThat(one.path("health").asText())
+                                    .as(node)
+                                    .isNotEqualTo("healthy");
+                        }
+                    }
+                });
+    }
+
+    private static void checkHealthEndpoints(Machine machine) throws Exception {
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            for (String path : List.of("/healthz", "/readyz", "/minio/health/cluster")) {
+                var request =
+                        HttpRequest.newBuilder(machine.endpoint().resolve(path))
+                                .timeout(TestServer.WAIT_MAX)
+                                .build();
+                await().atMost(TestServer.WAIT_MAX)
+                        .untilAsserted(() ->
+                                assertThat(
+                                                http.send(request, BodyHandlers.discarding())
+                                                        .statusCode())
+                                        .as(path)
+                                        .isEqualTo(200));
+            }
+        }
+    }
+
+    private static void checkSecondProcessIsRejected(TestServer server) throws Exception {
+        TestServer.Result second =
+                server.run("server", "--port", "9100", server.disks().getFirst().toString());
+        assertThat(second.exitCode()).as("%s", second).isNotZero();
+        assertThat(second.errors()).contains("in use");
+    }
+}

@@ -1,0 +1,83 @@
+package io.cyxcloud.e2e.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.e2e.server.ServerCluster.Machine;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clusters that gain and lose disks and machines for good. */
+@Tag("faults")
+@Tag("long")
+class ServerGrowthIT {
+    @Test
+    void growsFromOneDiskToFourMachinesAndShrinks(@TempDir Path directory) throws Exception {
+        try (ServerCluster cluster = new ServerCluster(directory)) {
+            Machine first = cluster.found(1, List.of());
+            assertThat(first.server().output()).containsIgnoringCase("no redundancy");
+cluster.startLoad();
+            addDisks(cluster, first, 1);
+            addDisks(cluster, first, 2);
+            cluster.awaitEncoded("RS(2,2)");
+
+            int diskCount = 4;
+            for (int added : List.of(4, 3, 3)) {
+                cluster.admit(cluster.join(added));
+                diskCount += added;
+                var _ = cluster.awaitHealthy(diskCount);
+                cluster.resumed(diskCount + " disks");
+            }
+            cluster.awaitEncoded("RS(8,4)");
+            cluster.load().verifyAll();
+
+            var _ = first.server().output("machine", "drain", "m1");
+            cluster.resumed("m1 drained");
+            cluster.withdraw(first);
+            var _ = cluster.anyServer().output("machine", "remove", "--yes", "m1");
+            assertThat(first.server().awaitExitCode()).isNotZero();
+            assertThat(first.server().output()).contains("removed");
+            var _ = cluster.awaitHealthy(10);
+            cluster.resumed("m1 removed");
+            cluster.finish();
+        }
+    }
+
+    @Test
+    void resumesWithOneOfTwoMachines(@TempDir Path directory) throws Exception {
+        try (ServerCluster cluster = new ServerCluster(directory)) {
+            Machine first = cluster.found(1, List.of());
+            cluster.startLoad();
+Machine second = cluster.join(1);
+            cluster.admit(second);
+            var _ = cluster.awaitHealthy(2);
+            cluster.awaitEncoded("RS(1,1)");
+            cluster.resumed("m2 joined");
+
+            first.server().kill();
+            cluster.withdraw(first);
+            second.server().stop();
+            second.start("--resume");
+            cluster.admit(second);
+            var _ = cluster.awaitRound("resumed without m1");
+
+            first.start();
+            assertThat(first.server().awaitExitCode()).isNotZero();
+            assertThat(first.server().output()).contains("removed");
+            cluster.finish();
+        }
+    }
+
+    private static void addDisks(ServerCluster cluster, Machine machine, int count)
+            throws Exception {
+        machine.server().stop();
+        machine.server().addDisks(count);
+        machine.start();
+        cluster.admit(machine);
+        int diskCount = machine.server().disks().size();
+        var _ = cluster.awaitHealthy(diskCount);
+        var _ = cluster.awaitRound("restart with " + diskCount + " disks");
+    }
+}

@@ -1,0 +1,200 @@
+package io.cyxcloud.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.cyxcloud.server.config.ConfigKey;
+import io.cyxcloud.server.pki.RootCredentials;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One machine of a test: its disks, and the {@code cyxcloud server} process that runs on them. It
+ * can be started again after it has ended. For one thread.
+ */
+public final class TestServer implements AutoCloseable {
+    /** Bounds every wait. It is far above normal times, because a test machine may stall. */
+    public static final Duration WAIT_MAX = Duration.ofMinutes(3);
+
+    /** The root keys, which every server gets through its environment. */
+    public static final RootCredentials ROOT = new RootCredentials("admin", "password");
+
+    private static final int OUTPUT_SHOWN_MAX = 8_000;
+
+    /**
+     * The outcome of a command.
+     *
+     * @param output standard output
+     * @param errors standard error
+     */
+    public record Result(int exitCode, String output, String errors) {}
+
+    private final List<String> launcher;
+    private final List<String> javaFlags;
+    private final Path directory;
+    private final List<Path> disks = new ArrayList<>();
+    private @Nullable Process process;
+    private int startCount;
+
+    /**
+     * Creates a machine without disks.
+     *
+     * @param launcher the command line up to the subcommand, including wrappers that replace
+     *     themselves with it, such as {@code ip netns exec NAME}
+     * @param javaFlags additional flags for the server's JVM
+     * @param directory receives the disks, the run directory and the output
+     */
+    public TestServer(List<String> launcher, List<String> javaFlags, Path directory)
+            throws IOException {
+        this.launcher = List.copyOf(launcher);
+        this.javaFlags = List.copyOf(javaFlags);
+        this.directory = Files.createDirectories(directory);
+        Files.createDirectories(
+                directory.resolve("run"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    /** Adds empty directories, which the next start uses as disks. */
+    public void addDisks(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            disks.add(Files.createDirectory(directory.resolve("d" + (disks.size() + 1))));
+        }
+    }
+
+    public List<Path> disks() {
+        return List.copyOf(disks);
+    }
+
+    /** Starts the server on all disks, and returns at once. */
+    public void start(List<String> options) throws IOException {
+        assertThat(isAlive()).as("%s is already running", this).isFalse();
+        List<String> arguments = new ArrayList<>(List.of("server"));
+        arguments.addAll(options);
+        disks.forEach(disk -> arguments.add(disk.toString()));
+        startCount++;
+        ProcessBuilder builder = builder(arguments, javaFlags);
+        builder.environment().put("CYXCLOUD_ROOT_ACCESS_KEY", ROOT.accessKey());
+        builder.environment().put("CYXCLOUD_ROOT_SECRET_KEY", ROOT.secret());
+        process = builder.redirectErrorStream(true).redirectOutput(outputFile().toFile()).start();
+Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+    }
+
+    /** Waits until the server prints that it accepts writes. */
+    public void awaitReady() {
+        await().atMost(WAIT_MAX).until(() -> !isAlive() || output().contains("Ready"));
+        requireAlive();
+    }
+
+    /** Fails the test with the end of the server's output if it has exited. */
+    public void requireAlive() {
+        if (!isAlive()) {
+            throw new AssertionError(this + " has exited:\n" + outputTail());
+        }
+    }
+
+    public boolean isAlive() {
+        return process != null && process.isAlive();
+    }
+
+    /** Returns everything that the latest server process has printed. */
+    public String output() {
+        return read(outputFile());
+    }
+
+    /** Returns the end of {@link #output}, for the report of a failure. */
+    public String outputTail() {
+        String output = startCount == 0 ? "" : output();
+        return output.substring(Math.max(0, output.length() - OUTPUT_SHOWN_MAX));
+    }
+
+    /** Runs a command on this machine, to completion. */
+    public Result run(String... arguments) throws IOException, InterruptedException {
+        Path output = directory.resolve("command.out");
+        Path errors = directory.resolve("command.err");
+        Process command =
+                builder(List.of(arguments), List.of())
+                        .redirectOutput(output.toFile())
+                        .redirectError(errors.toFile())
+                        .start();
+        try {
+            assertThat(command.waitFor(WAIT_MAX.toSeconds(), TimeUnit.SECONDS))
+                    .as("%s ends: %s%s", List.of(arguments), read(output), read(errors))
+                    .isTrue();
+            return new Result(command.exitValue(), read(output), read(errors));
+        } finally {
+            command.destroyForcibly();
+        }
+    }
+
+    /** Runs a command that must succeed, and returns its standard output. */
+    public String output(String... arguments) throws IOException, InterruptedException {
+        Result result = run(arguments);
+        assertThat(result.exitCode()).as("%s: %s", List.of(arguments), result).isZero();
+        return result.output();
+    }
+
+    /** Sends SIGTERM, and checks that the server stops cleanly. */
+    public void stop() {
+        requireAlive();
+        Objects.requireNonNull(process).destroy();
+        assertThat(awaitExitCode()).as("exit code of %s:%n%s", this, outputTail()).isZero();
+    }
+
+    /** Sends SIGKILL, and waits until the process has ended. */
+    public void kill() {
+        requireAlive();
+        close();
+    }
+
+    public int awaitExitCode() {
+        await().atMost(WAIT_MAX).until(() -> !isAlive());
+        return Objects.requireNonNull(process).exitValue();
+    }
+
+    @Override
+    public void close() {
+        if (process != null) {
+            process.destroyForcibly();
+            var _ = awaitExitCode();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return String.valueOf(directory.getFileName());
+    }
+
+    private ProcessBuilder builder(List<String> arguments, List<String> flags) {
+        List<String> command = new ArrayList<>(launcher);
+        command.addAll(arguments);
+        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
+        builder.environment().keySet().removeIf(ConfigKey::isEnvironmentVariable);
+        builder.environment().remove("RUNTIME_DIRECTORY");
+        builder.environment().put("XDG_RUNTIME_DIR", directory.resolve("run").toString());
+        // A class archive cannot hold the class directories of a test.
+        builder.environment().put("CYXCLOUD_JAVA_OPTS", "-Xshare:auto " + String.join(" ", flags));
+        return builder;
+    }
+
+    private Path outputFile() {
+        return directory.resolve("server-" + startCount + ".out");
+    }
+
+    private static String read(Path file) {
+        try {
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

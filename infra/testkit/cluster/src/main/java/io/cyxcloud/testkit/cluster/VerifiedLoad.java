@@ -1,0 +1,320 @@
+package io.cyxcloud.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.async.AsyncRequestBody;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.services.s3.S3AsyncClient;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/**
+ * Clients that keep writing and reading one bucket of {@link TestServer}s, as if behind a load
+ * balancer. Each repeats its request after a 5xx status or a broken connection. Any other error,
+ * and any wrong byte, fails the next call of the test's thread.
+ */
+public final class VerifiedLoad implements AutoCloseable {
+    private static final int INLINE_BYTES_MAX = 16 << 10;
+    private static final int PART_BYTES = 5 << 20;
+    private static final int READERS_AT_END = 8;
+    private static final long RETRY_MS = 100;
+
+    /** The pauses keep the data small, and leave the cores to the servers. */
+    private enum Workload {
+        /** Stored in the log, and packed later. */
+        INLINE(3, 400, 6),
+        /** Written as a pack. */
+        SMALL(1, 600, 3),
+        STREAMED(1, 1_500, 2),
+        MULTIPART(1, 15_000, 1),
+        READ(2, 400, 8);
+
+        private final int clientCount;
+        private final long pauseMs;
+
+        /** All clients together send enough requests to meet every partition. */
+        private final int requestsPerRound;
+
+        Workload(int clientCount, long pauseMs, int requestsPerRound) {
+            this.clientCount = clientCount;
+            this.pauseMs = pauseMs;
+            this.requestsPerRound = requestsPerRound;
+        }
+    }
+
+    private record Stored(String key, int sizeBytes) {
+        byte[] content() {
+            return TestBucketClient.content(key, sizeBytes);
+        }
+    }
+
+    private record Client(Workload workload, AtomicInteger doneCount, Semaphore hurry) {}
+
+    private final String bucket;
+    private final Map<URI, TestBucketClient> connections = new ConcurrentHashMap<>();
+    private final List<Stored> acknowledged = new CopyOnWriteArrayList<>();
+    private final Set<String> attempted = ConcurrentHashMap.newKeySet();
+    private final List<Client> clients = new ArrayList<>();
+    private final List<Thread> threads = new ArrayList<>();
+    private final AtomicInteger turn = new AtomicInteger();
+    private final AtomicLong slowestNs = new AtomicLong();
+    private volatile List<URI> endpoints;
+    private volatile @Nullable Throwable violation;
+    private volatile String lastError = "none";
+    private volatile boolean stopped;
+
+    /** Starts the clients. The bucket must exist. */
+    public VerifiedLoad(List<URI> endpoints, String bucket, long seed) {
+        this.endpoints = List.copyOf(endpoints);
+        this.bucket = bucket;
+        for (Workload workload : Workload.values()) {
+            for (int i = 0; i < workload.clientCount; i++) {
+                Client client = new Client(workload, new AtomicInteger(), new Semaphore(0));
+                Random random = new Random(seed + clients.size());
+                String prefix = workload + "-" + i + "/";
+                clients.add(client);
+                threads.add(
+                        Thread.startVirtualThread(
+                                () -> checked(() -> run(client, prefix, random))));
+            }
+        }
+    }
+
+    /** Returns a client that does not retry. It is closed with the load. */
+    public TestBucketClient client(URI endpoint) {
+        var keys =
+                AwsBasicCredentials.create(TestServer.ROOT.accessKey(), TestServer.ROOT.secret());
+        return connections.computeIfAbsent(
+                endpoint,
+                _ ->
+                        new TestBucketClient(
+                                endpoint, StaticCredentialsProvider.create(keys), bucket, 1));
+    }
+
+    /** Sends requests only to these servers, and repeats those that are waiting for another. */
+    public void use(List<URI> available) {
+        endpoints = List.copyOf(available);
+    }
+
+    /** Waits until every client has completed several requests that began after this call. */
+    public void awaitRound() {
+        int[] targets =
+                clients.stream()
+                        .mapToInt(client ->
+                                client.doneCount().get() + 1 + client.workload().requestsPerRound)
+                        .toArray();
+        clients.forEach(client -> client.hurry().release(1 + client.workload().requestsPerRound));
+        await().atMost(TestServer.WAIT_MAX)
+                .failFast(this::requireNoViolation)
+                .untilAsserted(() ->
+                        assertThat(
+                                        IntStream.range(0, targets.length)
+                                                .filter(i ->
+                                                        clients.get(i).doneCount().get()
+                                                                < targets[i])
+                                                .mapToObj(i -> clients.get(i).workload()))
+                                .as("clients without progress; last error: %s", lastError)
+                                .isEmpty());
+    }
+
+    /** Returns the longest time that a request took, with its retries, since the last call. */
+    public Duration takeLongestWait() {
+        return Duration.ofNanos(slowestNs.getAndSet(0));
+    }
+
+    /** Checks that every write acknowledged so far is listed and has the right content. */
+    public void verifyAll() throws InterruptedException {
+        List<Stored> all = List.copyOf(acknowledged);
+        retry(s3 -> {
+            List<String> listed = s3.keys().stream().filter(attempted::contains).toList();
+            assertThat(Set.copyOf(listed)).containsAll(all.stream().map(Stored::key).toList());
+        });
+        AtomicInteger next = new AtomicInteger();
+        List<Thread> readers =
+                IntStream.range(0, READERS_AT_END)
+                        .mapToObj(_ ->
+                                Thread.startVirtualThread(() ->
+                                        checked(() -> {
+                                            for (int i = next.getAndIncrement();
+                                                    i < all.size();
+                                                    i = next.getAndIncrement()) {
+                                                read(all.get(i));
+                                            }
+                                        })))
+                        .toList();
+        for (Thread reader : readers) {
+            reader.join(); // bounded by the retries
+        }
+        requireNoViolation();
+        System.out.println("read back " + all.size() + " acknowledged objects");
+    }
+
+    /** Lets the requests in flight finish, and sends no more. */
+    public void stop() throws InterruptedException {
+        stopped = true;
+        clients.forEach(client -> client.hurry().release());
+        for (Thread thread : threads) {
+            thread.join(); // bounded by the retries
+        }
+        requireNoViolation();
+    }
+
+    @Override
+    public void close() {
+        stopped = true;
+        threads.forEach(Thread::interrupt);
+        connections.values().forEach(TestBucketClient::close);
+    }
+
+    private void requireNoViolation() {
+        if (violation != null) {
+            throw new AssertionError("the load failed: " + violation, violation);
+        }
+    }
+
+    private interface Work {
+        void run() throws InterruptedException;
+    }
+
+    private void checked(Work work) {
+        try {
+            work.run();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // closed
+        } catch (RuntimeException | AssertionError e) {
+            violation = e;
+        }
+    }
+
+    private void run(Client client, String prefix, Random random) throws InterruptedException {
+        while (!stopped) {
+            String key = prefix + client.doneCount().get();
+            switch (client.workload()) {
+                case INLINE -> write(new Stored(key, random.nextInt(INLINE_BYTES_MAX)));
+                case SMALL ->
+                        write(new Stored(key, random.nextInt(INLINE_BYTES_MAX + 1, 128 << 10)));
+                case STREAMED -> write(new Stored(key, random.nextInt(1 << 20, 3 << 19)));
+                case MULTIPART -> write(new Stored(key, PART_BYTES + random.nextInt(1, 1 << 18)));
+                case READ -> {
+                    if (!acknowledged.isEmpty()) {
+                        read(acknowledged.get(random.nextInt(acknowledged.size())));
+                    }
+                }
+            }
+            client.doneCount().incrementAndGet();
+            var _ = client.hurry().tryAcquire(client.workload().pauseMs, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void write(Stored object) throws InterruptedException {
+        byte[] content = object.content();
+        attempted.add(object.key());
+        retry(s3 -> {
+            if (content.length > PART_BYTES) {
+                upload(s3.client(), object.key(), content);
+            } else {
+                s3.put(object.key(), content);
+            }
+        });
+        acknowledged.add(object);
+    }
+
+    private void read(Stored object) throws InterruptedException {
+        retry(s3 ->
+                assertThat(Arrays.equals(s3.get(object.key()), object.content()))
+                        .as("content of %s", object)
+                        .isTrue());
+    }
+
+    private void upload(S3AsyncClient s3, String key, byte[] content) {
+        String id = s3.createMultipartUpload(b -> b.bucket(bucket).key(key)).join().uploadId();
+        List<CompletedPart> parts = new ArrayList<>();
+        for (int from = 0; from < content.length; from += PART_BYTES) {
+            int number = parts.size() + 1;
+            byte[] part =
+                    Arrays.copyOfRange(content, from, Math.min(content.length, from + PART_BYTES));
+            String etag =
+                    s3.uploadPart(
+                                    b -> b.bucket(bucket).key(key).uploadId(id).partNumber(number),
+                                    AsyncRequestBody.fromBytes(part))
+                            .join()
+                            .eTag();
+            parts.add(CompletedPart.builder().partNumber(number).eTag(etag).build());
+        }
+        s3.completeMultipartUpload(b ->
+                        b.bucket(bucket).key(key).uploadId(id).multipartUpload(m -> m.parts(parts)))
+                .join();
+    }
+
+    private void retry(Consumer<TestBucketClient> request) throws InterruptedException {
+        long startNs = System.nanoTime();
+        while (!attempt(request)) {
+            if (System.nanoTime() - startNs > TestServer.WAIT_MAX.toNanos()) {
+                throw new AssertionError("a request keeps failing: " + lastError);
+            }
+            Thread.sleep(RETRY_MS);
+        }
+        slowestNs.accumulateAndGet(System.nanoTime() - startNs, Math::max);
+    }
+
+    private boolean attempt(Consumer<TestBucketClient> request) throws InterruptedException {
+        List<URI> available = endpoints;
+        URI endpoint = available.get(Math.floorMod(turn.getAndIncrement(), available.size()));
+        var response =
+                CompletableFuture.runAsync(
+                        () -> request.accept(client(endpoint)), Thread::startVirtualThread);
+        while (endpoints.contains(endpoint)) {
+            try {
+                response.get(RETRY_MS, TimeUnit.MILLISECONDS);
+                return true;
+            } catch (TimeoutException e) {
+                // The client's read timeout ends the wait.
+            } catch (ExecutionException e) {
+                if (!isTemporary(e.getCause())) {
+                    throw new AssertionError(endpoint + ": " + e.getCause(), e.getCause());
+                }
+                lastError = endpoint + ": " + e.getCause();
+                return false;
+            }
+        }
+        return false;
+    }
+
+    /** The SDK reports a wrong checksum as a client error too, but without an I/O error. */
+    private static boolean isTemporary(@Nullable Throwable failure) {
+        return switch (failure) {
+            case null -> false;
+            case S3Exception rejected -> rejected.statusCode() >= 500;
+            case IOException _ -> true;
+            case SdkClientException other
+                    when String.valueOf(other.getMessage())
+                            .startsWith("Unable to execute HTTP request") ->
+                    true;
+            default -> isTemporary(failure.getCause());
+        };
+    }
+}
