@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,6 +40,9 @@ import picocli.CommandLine.Parameters;
             "  cyxcloud server --join TOKEN /mnt/d1 /mnt/d2"
         })
 public final class ServerCommand implements Callable<Integer> {
+    /** Leaves the CPU to the first requests, before the roles that they do not need start. */
+    private static final long REMAINING_DELAY_MS = 1_500;
+
     @Parameters(paramLabel = "DIR", arity = "1..*", description = "One directory on each disk.")
     private List<Path> directories = new ArrayList<>();
 
@@ -123,8 +128,11 @@ public final class ServerCommand implements Callable<Integer> {
         machine.protection().forEach(line -> print("  " + line));
         double seconds = ManagementFactory.getRuntimeMXBean().getUptime() / 1e3;
         print(String.format(Locale.ROOT, "Ready in %.1f s.", seconds));
-        machine.startRemaining();
-        KernelWarmup.start();
+        CompletableFuture.delayedExecutor(REMAINING_DELAY_MS, TimeUnit.MILLISECONDS)
+                .execute(() -> {
+                    KernelWarmup.start();
+                    machine.startRemaining();
+                });
         ClassArchive.onReady();
         try (var _ = IdleMemory.start()) {
             stop.await();

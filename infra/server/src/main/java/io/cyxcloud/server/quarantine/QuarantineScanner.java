@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -103,10 +102,16 @@ public final class QuarantineScanner implements AutoCloseable {
 
         Scan(Consumer<byte[], byte[]> consumer) {
             this.consumer = consumer;
-            for (Topic<?> topic : Topics.ALL) {
-                decoders.put(
-                        topic.name(), RecordDecoder.strict(topic, () -> log.partitionCount(topic)));
-            }
+        }
+
+        /** Decoders are created on first use, because all of them together delay startup. */
+        private RecordDecoder<?> newDecoder(String name) {
+            Topic<?> topic =
+                    Topics.ALL.stream()
+                            .filter(one -> one.name().equals(name))
+                            .findFirst()
+                            .orElseThrow();
+            return RecordDecoder.strict(topic, () -> log.partitionCount(topic));
         }
 
         @Override
@@ -144,7 +149,8 @@ public final class QuarantineScanner implements AutoCloseable {
                 TopicPartition partition,
                 List<ConsumerRecord<byte[], byte[]>> records,
                 List<QuarantineEvent> events) {
-            RecordDecoder<?> decoder = Objects.requireNonNull(decoders.get(partition.topic()));
+            RecordDecoder<?> decoder =
+                    decoders.computeIfAbsent(partition.topic(), this::newDecoder);
             for (ConsumerRecord<byte[], byte[]> record : records) {
                 Decoded<?> decoded = decoder.classify(record);
                 long offset = record.offset();
