@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.e2e.support.ConsoleClient;
-import io.cyxcloud.e2e.support.ShortLivedJvmFlags;
 import io.cyxcloud.testkit.Seeds;
 import io.cyxcloud.testkit.cluster.TestInstallation;
 import io.cyxcloud.testkit.cluster.TestServer;
@@ -36,14 +35,15 @@ final class ServerCluster implements AutoCloseable {
                             "ingest.packEvery=5s",
                             "placement.drainMin=5s",
                             "repair.reencodeAfter=2s",
-                            "repair.reencodeKeepOld=2s", "repair.reencodeBytesPerHour=1000GB")
+                            "repair.reencodeKeepOld=2s",
+                            "repair.reencodeBytesPerHour=1000GB")
                     .flatMap(setting -> Stream.of("--set", setting))
                     .toList();
 
     /** Several servers that have just started share two cores. */
-private static final List<String> JAVA_FLAGS = List.of("-XX:TieredStopAtLevel=1", "-XX:-BytecodeVerificationRemote", "-Xms320m");
+    private static final List<String> JAVA_FLAGS = List.of("-XX:TieredStopAtLevel=1", "-Xms320m");
 
-/** A server and its place in the network. */
+    /** A server and its place in the network. */
     final class Machine {
         private final String namespace = network.addMachine();
         private final TestServer server;
@@ -56,9 +56,7 @@ private static final List<String> JAVA_FLAGS = List.of("-XX:TieredStopAtLevel=1"
                     List.of("nsenter", "--net=/run/netns/" + namespace, launcher.toString()));
             server =
                     new TestServer(
-                            command,
-                            JAVA_FLAGS,
-                            directory.resolve("m" + (machines.size() + 1)));
+                            command, JAVA_FLAGS, directory.resolve("m" + (machines.size() + 1)));
         }
 
         TestServer server() {
@@ -118,12 +116,13 @@ private static final List<String> JAVA_FLAGS = List.of("-XX:TieredStopAtLevel=1"
         first.start("--bucket", BUCKET);
         first.server.awaitReady();
         serving.add(first);
-        return first; }
+        return first;
+    }
 
-void startLoad() {
-load = new VerifiedLoad(endpoints(), BUCKET, Seeds.next());
-var _ = awaitRound("load started");
-}
+    void startLoad() {
+        load = new VerifiedLoad(endpoints(), BUCKET, Seeds.next());
+        var _ = awaitRound("load started");
+    }
 
     /** Starts a new machine with a token, and returns at once. */
     Machine join(int diskCount) throws IOException, InterruptedException {
@@ -154,8 +153,8 @@ var _ = awaitRound("load started");
         serving.remove(machine);
         serving.add(machine);
         if (load != null) {
-load.use(endpoints());
-}
+            load.use(endpoints());
+        }
     }
 
     /** Waits until all kinds of requests succeed, and records how long the slowest one took. */
@@ -194,14 +193,17 @@ load.use(endpoints());
                     .containsOnly("healthy");
             assertThat(status.at("/redundancy/degraded").asInt(-1)).isZero();
             JsonNode log = status.path("logReplicas");
-assertThat(log.path("replicas").size()).as("%s", log).isEqualTo(Math.min(3, diskCount));
-assertThat(log.path("inSync").asInt()).as("%s", log).isEqualTo(Math.min(3, diskCount));
-assertThat(log.findValuesAsText("voter")).as("%s", log).containsOnly("true");
-assertThat(log.path("hostLoss").asText()).as("%s", log).isEqualTo(switch (serving.size()) {
-case 1 -> "data_lost";
-case 2 -> "writes_stop";
-default -> "survived";
-});
+            assertThat(log.path("replicas").size()).as("%s", log).isEqualTo(Math.min(3, diskCount));
+            assertThat(log.path("inSync").asInt()).as("%s", log).isEqualTo(Math.min(3, diskCount));
+            assertThat(log.findValuesAsText("voter")).as("%s", log).containsOnly("true");
+            assertThat(log.path("hostLoss").asText())
+                    .as("%s", log)
+                    .isEqualTo(
+                            switch (serving.size()) {
+                                case 1 -> "data_lost";
+                                case 2 -> "writes_stop";
+                                default -> "survived";
+                            });
         });
     }
 
@@ -268,10 +270,10 @@ default -> "survived";
     }
 
     private List<URI> endpoints() {
-return serving.stream().map(Machine::endpoint).toList();
-}
+        return serving.stream().map(Machine::endpoint).toList();
+    }
 
-private Machine add(int diskCount, List<String> wrapper) throws IOException {
+    private Machine add(int diskCount, List<String> wrapper) throws IOException {
         Machine machine = new Machine(wrapper);
         machines.add(machine);
         machine.server.addDisks(diskCount);

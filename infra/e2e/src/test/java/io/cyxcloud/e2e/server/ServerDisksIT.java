@@ -32,7 +32,7 @@ class ServerDisksIT {
             checkHealthEndpoints(machine);
             checkSecondProcessIsRejected(server);
             cluster.startLoad();
-var _ = cluster.awaitHealthy(DISK_COUNT);
+            var _ = cluster.awaitHealthy(DISK_COUNT);
 
             for (int number = 1; number <= DISK_COUNT; number++) {
                 Path disk = server.disks().get(number - 1);

@@ -18,7 +18,7 @@ class ServerGrowthIT {
         try (ServerCluster cluster = new ServerCluster(directory)) {
             Machine first = cluster.found(1, List.of());
             assertThat(first.server().output()).containsIgnoringCase("no redundancy");
-cluster.startLoad();
+            cluster.startLoad();
             addDisks(cluster, first, 1);
             addDisks(cluster, first, 2);
             cluster.awaitEncoded("RS(2,2)");
@@ -50,7 +50,7 @@ cluster.startLoad();
         try (ServerCluster cluster = new ServerCluster(directory)) {
             Machine first = cluster.found(1, List.of());
             cluster.startLoad();
-Machine second = cluster.join(1);
+            Machine second = cluster.join(1);
             cluster.admit(second);
             var _ = cluster.awaitHealthy(2);
             cluster.awaitEncoded("RS(1,1)");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * second is cut off. The long profile does both to every machine.
  */
 @Tag("faults")
+@Tag("long")
 class ServerMachinesIT {
     private static final int DISK_COUNT = 6;
 
@@ -34,9 +35,9 @@ class ServerMachinesIT {
                     List.of(cluster.found(2, List.of()), cluster.join(2), cluster.join(2));
             machines.forEach(cluster::admit);
             var _ = cluster.awaitHealthy(DISK_COUNT);
-cluster.startLoad();
-cluster.awaitEncoded("RS(3,3)");
-var _ = cluster.awaitRound("three machines");
+            cluster.startLoad();
+            cluster.awaitEncoded("RS(3,3)");
+            var _ = cluster.awaitRound("three machines");
 
             boolean all = Boolean.getBoolean("test.long");
             for (Machine machine : all ? machines : machines.subList(0, 1)) {
@@ -51,8 +52,6 @@ var _ = cluster.awaitRound("three machines");
             cluster.finish();
         }
     }
-
-    
 
     private static void kill(ServerCluster cluster, Machine victim) throws Exception {
         victim.server().kill();

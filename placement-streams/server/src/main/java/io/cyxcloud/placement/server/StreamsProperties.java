@@ -54,7 +54,7 @@ final class StreamsProperties {
     /**
      * Clients keep connecting to a lost coordinator until it is replaced, and notice that only
      * between attempts. Kafka doubles the time of each attempt, which includes the TLS handshake,
- * so the limit must leave time for a busy broker.
+     * so the limit must leave time for a busy broker.
      */
     private static final int CONNECT_TIMEOUT_MS = 1_500;
 

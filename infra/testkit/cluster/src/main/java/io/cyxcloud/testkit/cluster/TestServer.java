@@ -86,7 +86,7 @@ public final class TestServer implements AutoCloseable {
         builder.environment().put("CYXCLOUD_ROOT_ACCESS_KEY", ROOT.accessKey());
         builder.environment().put("CYXCLOUD_ROOT_SECRET_KEY", ROOT.secret());
         process = builder.redirectErrorStream(true).redirectOutput(outputFile().toFile()).start();
-Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
     }
 
     /** Waits until the server prints that it accepts writes. */
