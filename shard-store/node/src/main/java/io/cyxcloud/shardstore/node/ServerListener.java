@@ -44,7 +44,7 @@ record ServerListener(ShardServer server, NodeEndpoint endpoint, LocalNodes loca
     @Override
     public void start() throws IOException {
         server.start();
-        server.serveLocally(localNodes);
+        server.serveLocally(localNodes, endpoint);
     }
 
     @Override

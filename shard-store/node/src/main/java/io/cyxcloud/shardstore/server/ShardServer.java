@@ -135,9 +135,13 @@ public final class ShardServer implements AutoCloseable {
         }
     }
 
-    /** Also serves the clients in this process that share the registry. Call at most once. */
-    public void serveLocally(LocalNodes registry) {
-        local = LocalListener.start(scope, bind, registry, threads.group().next());
+    /**
+     * Also serves the clients in this process that share the registry. Call at most once.
+     *
+     * @param advertised the endpoint in the cluster map, which may differ from the listen address
+     */
+    public void serveLocally(LocalNodes registry, NodeEndpoint advertised) {
+        local = LocalListener.start(scope, advertised, registry, threads.group().next());
     }
 
     /**

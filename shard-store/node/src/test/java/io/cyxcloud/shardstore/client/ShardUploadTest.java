@@ -105,7 +105,7 @@ class ShardUploadTest {
         server = new ShardServer(NODE, endpoint, shards, LIMITS, nodeTls, threads);
         server.start();
         if (transport == Transport.AUTO) {
-            server.serveLocally(localNodes);
+            server.serveLocally(localNodes, endpoint);
         }
     }
 
