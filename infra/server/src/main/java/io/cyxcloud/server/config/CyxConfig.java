@@ -473,7 +473,7 @@ public record CyxConfig(
                     Duration packEvery,
             @Doc(
                             "maximum bytes of request bodies buffered per process; writers wait"
-                                    + " beyond this limit; 0: half of the direct memory, at most 192MiB")
+                                    + " beyond this limit; 0: 192MiB, or less with little direct memory")
                     @Default("0")
                     ByteSize bytesInFlightMax,
             @Doc("cores used for erasure coding and hashing; 0: all")

@@ -13,9 +13,11 @@ public final class IngestSection {
     /** Returns the budget for request bodies. The default leaves memory for repair and sockets. */
     public static long bytesInFlightMax(CyxConfig.Ingest config) {
         long configured = config.bytesInFlightMax().bytes();
-        return configured > 0
-                ? configured
-                : Math.min(DEFAULT_BYTES_IN_FLIGHT_MAX, directBytesMax() / 2);
+        if (configured > 0) {
+            return configured;
+        }
+        long direct = directBytesMax();
+        return direct >= 2 * DEFAULT_BYTES_IN_FLIGHT_MAX ? DEFAULT_BYTES_IN_FLIGHT_MAX : direct / 4;
     }
 
     private static long directBytesMax() {
