@@ -86,7 +86,7 @@ public final class LogLayout {
                         .toList();
         Set<Integer> chosen = new TreeSet<>();
         Comparator<Integer> preference =
-                Comparator.comparing((Integer id) -> countOnMachine(chosen, id))
+                Comparator.comparingLong((Integer id) -> countOnMachine(chosen, id))
                         .thenComparing(id -> log.downMs(id) >= REPLACE_AFTER_MS)
                         .thenComparing(id -> !log.voters().contains(id))
                         .thenComparing(id -> !log.holdsPartitions(id))
