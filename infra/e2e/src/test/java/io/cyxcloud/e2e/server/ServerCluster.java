@@ -41,7 +41,7 @@ final class ServerCluster implements AutoCloseable {
                     .toList();
 
     /** Several servers that have just started share two cores. */
-    private static final List<String> JAVA_FLAGS = List.of("-XX:TieredStopAtLevel=1", "-Xms320m");
+    private static final List<String> JAVA_FLAGS = List.of("-XX:TieredStopAtLevel=1");
 
     /** A server and its place in the network. */
     final class Machine {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One machine with four disks and 1 GiB of memory. */
 @Tag("faults")
+@Tag("long")
 class ServerDisksIT {
     private static final int DISK_COUNT = 4;
 
