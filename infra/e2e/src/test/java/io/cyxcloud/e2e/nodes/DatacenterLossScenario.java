@@ -21,8 +21,10 @@ import org.awaitility.Awaitility;
 final class DatacenterLossScenario {
     private static final int SEVERAL_STRIPES = 9_000_001;
 
-    /** Longer than it takes for a single silent node to be marked as failed. */
-    private static final Duration OUTAGE = Duration.ofSeconds(10);
+    /** Longer than it takes for a single suspected node to be marked as failed. */
+    private static final Duration OUTAGE = Duration.ofSeconds(5);
+
+    private static final Duration WAIT_MAX = Duration.ofSeconds(90);
 
     private final TestCluster cluster;
     private final StatusCommandRunner status;
@@ -48,13 +50,21 @@ final class DatacenterLossScenario {
         try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
             all.invokeAll(lost.stream().map(this::stopping).toList());
         }
-        long stoppedMs = System.currentTimeMillis();
-        Awaitility.await("the outage to last long enough")
-                .atMost(OUTAGE.multipliedBy(3))
+        // A pause of the failure detector restarts its timeouts.
+        Awaitility.await("the nodes to be suspected")
+                .atMost(WAIT_MAX)
+                .pollInterval(Duration.ofSeconds(1))
                 .until(() -> {
-                    assertThat(objects.get("geo"))
-                            .isEqualTo(TestBucketClient.content("geo", SEVERAL_STRIPES));
-                    return System.currentTimeMillis() - stoppedMs > OUTAGE.toMillis();
+                    assertReadable(objects);
+                    String reasons = status.fetch().get("reasons").toString();
+                    return reasons.contains(lost.size() + " nodes are silent");
+                });
+        long suspectedMs = System.currentTimeMillis();
+        Awaitility.await("the outage to last long enough")
+                .atMost(WAIT_MAX)
+                .until(() -> {
+                    assertReadable(objects);
+                    return System.currentTimeMillis() - suspectedMs > OUTAGE.toMillis();
                 });
         JsonNode report = status.fetch();
         assertThat(report.get("reasons").toString())
@@ -63,6 +73,10 @@ final class DatacenterLossScenario {
                         "1 node has failed",
                         lost.size() + " nodes are silent");
         assertThat(report.get("redundancy").get("lost").asInt()).as(report.toString()).isZero();
+    }
+
+    private static void assertReadable(TestBucketClient objects) {
+        assertThat(objects.get("geo")).isEqualTo(TestBucketClient.content("geo", SEVERAL_STRIPES));
     }
 
     private Callable<Void> stopping(String node) {
