@@ -41,9 +41,9 @@
 
   <profiles>
     <profile>
-      <!-- Fault suites tagged "concurrent" mostly wait, so two JVMs run them. The others run first, one at a time. -->
+      <!-- Fault suites tagged "concurrent" mostly wait, so -Dconcurrent.forks=2 can pair them. The others run first, alone. -->
       <id>faults</id>
-      <properties><concurrent.forks>2</concurrent.forks></properties>
+      <properties><concurrent.forks>1</concurrent.forks></properties>
       <build>
         <plugins>
           <plugin>

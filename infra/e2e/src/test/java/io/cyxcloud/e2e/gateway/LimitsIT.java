@@ -48,6 +48,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** A real cluster beyond its page sizes: 100,000 buckets and 70 days of usage. */
 @Tag("faults")
+@Tag("long")
 @Tag("concurrent")
 class LimitsIT {
     private static final int BUCKET_COUNT = 100_000;
