@@ -148,7 +148,7 @@ final class PrefixedCluster implements AutoCloseable {
         }
         return new Output(
                 process.exitValue(),
-                Files.readString(file).replaceAll("(?m)^(WARNING|Picked up).*\\R", ""));
+                Files.readString(file).replaceAll("(?m)^(WARNING:|Picked up).*\\R", ""));
     }
 
     private Path data() {
