@@ -127,9 +127,12 @@ public final class LogReplicas implements AutoCloseable {
         }
         Optional<LogState> log = latest;
         if (log.isEmpty()) {
+            List<MachineEntry> machines = roster.current().members();
+            int diskCount = machines.stream().mapToInt(one -> one.memberDisks().size()).sum();
             return Optional.of(
-                    "the log needs a majority of its replicas (if the other one of two disks or"
-                            + " machines is lost for good, restart with --resume)");
+                    machines.size() == 2 || diskCount == 2
+                            ? "the log needs both of its disks or machines (if one is lost for good, restart with --resume)"
+                            : "the log is waiting for a majority of its replicas to start");
         }
         if (all.stream().noneMatch(Replica::isServing)) {
             return Optional.of("the log replicas are starting");
