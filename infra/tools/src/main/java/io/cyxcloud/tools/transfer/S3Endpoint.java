@@ -59,11 +59,12 @@ public final class S3Endpoint implements AutoCloseable {
 
     /**
      * A dedicated event loop group, because the SDK's default adds two seconds to every command's
-     * shutdown.
+     * shutdown. It has one thread: with several, the connection pool of SDK 2.59.7 can lose a
+     * request, which then waits until it times out.
      */
     @SuppressWarnings("deprecation") // The SDK does not support the newer event loop types.
     private final EventLoopGroup threads =
-            new NioEventLoopGroup(2, new DefaultThreadFactory("s3-client", true));
+            new NioEventLoopGroup(1, new DefaultThreadFactory("s3-client", true));
 
     private final S3AsyncClient client;
     private final Duration requestTimeout;

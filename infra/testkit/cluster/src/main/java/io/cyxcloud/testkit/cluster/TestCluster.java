@@ -42,8 +42,10 @@ public final class TestCluster implements AutoCloseable {
 
     /**
      * Shared by all test clients, because a separate event loop group takes two seconds to stop.
+     * With several threads, the connection pool of SDK 2.59.7 can lose a request.
      */
-    private static final SdkEventLoopGroup CLIENT_LOOPS = SdkEventLoopGroup.builder().build();
+    private static final SdkEventLoopGroup CLIENT_LOOPS =
+            SdkEventLoopGroup.builder().numberOfThreads(1).build();
 
     private static final List<String> PORT_KEYS =
             List.of("gateway.port", "broker.port", "broker.controllerPort", "placement.port");
