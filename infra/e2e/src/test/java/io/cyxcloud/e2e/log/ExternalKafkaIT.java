@@ -65,7 +65,10 @@ class ExternalKafkaIT {
             String export = directory.resolve("export").toString();
             planned.run(0, "log", "export", "--to", export);
             imported.runWithoutCluster("log", "import", "--from", export);
-            assertThat(imported.runWithoutCluster("events", "--topic", "object-events"))
+            // The log was truncated, and no metadata instance runs that could serve its archive.
+            assertThat(
+                            imported.runWithoutCluster(
+                                    "events", "--topic", "object-events", "--no-archive"))
                     .contains("\"later\"");
         }
     }
