@@ -260,6 +260,11 @@ public record CyxConfig(
                     @Default("7d")
                     Duration horizon,
             @Doc(
+                            "longest stop of the cluster after which log time catches up by itself;"
+                                    + " a longer one needs 'cyxcloud clock confirm'")
+                    @Default("60d")
+                    Duration downtimeMax,
+            @Doc(
                             "trim history automatically while more than a fifth of the nodes are"
                                     + " at least this many percent full; 0: never")
                     @Default("0")

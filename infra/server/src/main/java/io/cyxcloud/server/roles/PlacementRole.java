@@ -75,7 +75,8 @@ final class PlacementRole {
                         config.placement().drainMin().toMillis(),
                         RegionSection.classes(config.cluster())),
                 PlacementSection.garbage(config),
-                config.placement().lifecycleDay().dividedBy(24));
+                config.placement().lifecycleDay().dividedBy(24),
+                config.placement().downtimeMax());
     }
 
     /**

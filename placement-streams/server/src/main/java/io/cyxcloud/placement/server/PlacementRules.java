@@ -10,9 +10,13 @@ import java.time.Duration;
  * @param membership the failure detection limits
  * @param garbage how long unreferenced data is retained
  * @param lifecycleEvery the interval between scans for objects that lifecycle rules expire
+ * @param downtimeMax the longest stop after which log time catches up without an operator
  */
 public record PlacementRules(
-        MembershipLimits membership, GarbageLimits garbage, Duration lifecycleEvery) {
+        MembershipLimits membership,
+        GarbageLimits garbage,
+        Duration lifecycleEvery,
+        Duration downtimeMax) {
     public PlacementRules {
         if (lifecycleEvery.isNegative() || lifecycleEvery.isZero()) {
             throw new IllegalArgumentException("lifecycleEvery: expected more than 0");

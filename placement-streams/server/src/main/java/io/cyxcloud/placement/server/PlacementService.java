@@ -148,7 +148,10 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
                 new PartitionMonitor(
                         new EmptyOffsets(served, kafka),
                         new ClockMonitor(
-                                served, CommandLog.of(log), config.rules().garbage().horizonMs()));
+                                served,
+                                CommandLog.of(log),
+                                config.rules().garbage().horizonMs(),
+                                config.rules().downtimeMax()));
     }
 
     /**
