@@ -29,6 +29,17 @@ public sealed interface IdentityCommand {
     }
 
     /**
+     * Sets the size of {@code cyx.identity-events} above which only removals are accepted. It has
+     * no event, and its reply is an {@code EntityDone} for a user without a name.
+     */
+    record SetEventLimit(CommandId commandId, long sizeBytesMax) implements IdentityCommand {
+        @Override
+        public String subject() {
+            return "limit";
+        }
+    }
+
+    /**
      * Creates a user under an unused name.
      *
      * @param ownerId owner id of the user's buckets: 64 random hex digits, never reused, so that a

@@ -13,6 +13,9 @@ public final class IdentityLimits {
     /** Maximum access keys per cluster. */
     public static final int KEYS_MAX = USERS_MAX * KEYS_PER_USER_MAX;
 
+    /** The initial limit of {@code cyx.identity-events}: about 260,000 changes. */
+    public static final long EVENTS_BYTES_MAX = 256L << 20;
+
     public static final int NAME_CHARS_MAX = 64;
     public static final int DISPLAY_NAME_CHARS_MAX = 128;
     public static final int ACCESS_KEY_CHARS_MIN = 16;

@@ -19,5 +19,7 @@ public enum AlertKind {
     /** A broker's disk is nearly full. */
     BROKER_DISK_LOW,
     /** A replica of the log is down or behind. */
-    LOG_REPLICA_DOWN
+    LOG_REPLICA_DOWN,
+    /** The identity events are close to their size limit, or have reached it. */
+    IDENTITY_LOG_FULL
 }

@@ -16,6 +16,12 @@ import org.jspecify.annotations.Nullable;
 public record IntegrityState(long generation, boolean reconciling, @Nullable String finding) {
     public static final IntegrityState INITIAL = new IntegrityState(0, false, null);
 
+    /**
+     * The number of records that stay in the topic when a generation starts. The state depends only
+     * on the last {@link ReconcileStarted} and what follows it; the others are for operators.
+     */
+    public static final int RECORDS_KEPT = 1_000;
+
     /** Returns the state after an event. Events of a superseded generation have no effect. */
     public IntegrityState apply(IntegrityEvent event) {
         boolean current = event.generation() == generation;

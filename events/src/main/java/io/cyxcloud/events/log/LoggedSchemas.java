@@ -6,6 +6,7 @@ import io.cyxcloud.events.codec.SchemaSource;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.SchemaAdded;
 import io.cyxcloud.events.topic.Topics;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -24,12 +25,16 @@ import org.slf4j.LoggerFactory;
  * that older processes can read its records. Thread-safe.
  */
 public final class LoggedSchemas implements SchemaSource {
+    /** The size limit of the schemas in the log: many times those of one release. */
+    public static final long BYTES_MAX = 64L << 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(LoggedSchemas.class);
     private static final Duration REFRESH_INTERVAL_MIN = Duration.ofSeconds(1);
     private static final int API_TIMEOUT_MS = 5_000;
 
     private final KafkaAccess kafka;
     private final Map<Integer, Schema> known = new HashMap<>();
+    private long loggedBytes;
     private long nextRefreshNs = System.nanoTime();
 
     /** Creates a source that connects on first use. */
@@ -52,7 +57,8 @@ public final class LoggedSchemas implements SchemaSource {
      * Publishes the bundled schemas that the log lacks.
      *
      * @return the number of schemas that were missing
-     * @throws RegistryUnavailableException if the brokers do not respond
+     * @throws RegistryUnavailableException if the brokers do not respond, or the schemas would
+     *     exceed {@link #BYTES_MAX}
      */
     public synchronized int publish(SchemaBundle bundle) {
         read();
@@ -60,6 +66,13 @@ public final class LoggedSchemas implements SchemaSource {
                 bundle.schemas().stream()
                         .filter(schema -> !known.containsKey(SchemaBundle.idOf(schema)))
                         .toList();
+        long addedBytes = missing.stream().mapToLong(schema -> sizeBytes(schema.toString())).sum();
+        if (addedBytes > 0 && loggedBytes + addedBytes > BYTES_MAX) {
+            throw new RegistryUnavailableException(
+                    "%s has reached its limit of %d MiB. Delete the topic, and run 'cyxcloud topics create' with the newest release"
+                            .formatted(Topics.SCHEMAS, BYTES_MAX >> 20),
+                    new IllegalStateException(loggedBytes + " bytes are in the log"));
+        }
         try (EventLog log = new EventLog(kafka, "cyxcloud-schemas", EventLog.Limits.LOW_LATENCY)) {
             CompletableFuture.allOf(
                             missing.stream()
@@ -80,12 +93,18 @@ public final class LoggedSchemas implements SchemaSource {
                 new SchemaAdded(schema.toString()));
     }
 
+    private static long sizeBytes(String schema) {
+        return schema.getBytes(StandardCharsets.UTF_8).length;
+    }
+
     private void read() {
+        loggedBytes = 0;
         try {
             EventTail<SchemaAdded> tail =
                     new EventTail<>(kafka, Topics.SCHEMAS, EventTail.From.BEGINNING);
             try {
                 tail.drain((_, _, added) -> {
+                    loggedBytes += sizeBytes(added.schema());
                     try {
                         Schema schema = new Schema.Parser().parse(added.schema());
                         known.put(SchemaBundle.idOf(schema), schema);

@@ -1,12 +1,14 @@
 package io.cyxcloud.cli.users;
 
 import io.cyxcloud.cli.options.QuotaOptions;
+import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteUser;
 import io.cyxcloud.events.identity.IdentityCommand.SetUserQuota;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.s3.identity.AccessKeyPair;
+import io.cyxcloud.server.config.ByteSize;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
 import io.cyxcloud.server.roles.UserRegistry;
@@ -141,6 +143,28 @@ public final class UserCommand {
                                 name,
                                 QuotaOptions.text(user.quota()),
                                 limit == 0 ? "default" : Long.toString(limit)));
+        return 0;
+    }
+
+    @Command(
+            name = "log-limit",
+            description = "Set the size limit of the log of IAM changes.",
+            footer =
+                    "At the limit, only removals are accepted. Every gateway reads this log when it"
+                            + " starts, and every checkpoint contains it.")
+    int logLimit(
+            @Mixin UserOptions users,
+            @Parameters(paramLabel = "SIZE", description = "New limit. It is 256MiB at first.")
+                    String size)
+            throws InterruptedException, IOException {
+        ByteSize limit;
+        try {
+            limit = ByteSize.parse(size);
+        } catch (IllegalArgumentException e) {
+            throw new OperatorException(size + ": " + e.getMessage(), e);
+        }
+        users.change(new IdentityCommand.SetEventLimit(UserOptions.commandId(), limit.bytes()));
+        print("the log of IAM changes is limited to " + limit);
         return 0;
     }
 

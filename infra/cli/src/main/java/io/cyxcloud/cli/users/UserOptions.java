@@ -60,11 +60,11 @@ final class UserOptions {
     }
 
     /**
-     * Executes a command that changes a policy or group.
+     * Executes a command that changes a policy, a group or the limit of the log.
      *
      * @throws OperatorException if the command is rejected
      */
-    void change(IdentityCommand.ForEntity command) throws InterruptedException, IOException {
+    void change(IdentityCommand command) throws InterruptedException, IOException {
         if (withRegistry(registry -> registry.execute(command))
                 instanceof IdentityRejected rejected) {
             throw new OperatorException(UserReport.explain(rejected));

@@ -1,5 +1,8 @@
 package io.cyxcloud.server.broker;
 
+import io.cyxcloud.events.identity.IdentityLimits;
+import io.cyxcloud.events.integrity.IntegrityState;
+import io.cyxcloud.events.log.LoggedSchemas;
 import io.cyxcloud.events.topic.ArchivedTopics;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
@@ -34,11 +37,15 @@ public record RequiredTopic(
         String bound) {
     private static final String TRUNCATED = "truncated: log.retention, log.retentionSize";
 
-    private static final Map<Topic<?>, String> KEPT_WHOLE =
+    private static final Map<Topic<?>, String> OWN_BOUNDS =
             Map.of(
-                    Topics.IDENTITY_EVENTS, "kept: one record per IAM change",
-                    Topics.SCHEMAS, "kept: one record per schema",
-                    Topics.LOG_INTEGRITY, "kept: three records per incident");
+                    Topics.IDENTITY_EVENTS,
+                            "limited: %s, or user log-limit"
+                                    .formatted(new ByteSize(IdentityLimits.EVENTS_BYTES_MAX)),
+                    Topics.SCHEMAS, "limited: " + new ByteSize(LoggedSchemas.BYTES_MAX),
+                    Topics.LOG_INTEGRITY,
+                            "truncated: %d records before the last incident"
+                                    .formatted(IntegrityState.RECORDS_KEPT));
 
     public RequiredTopic {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
@@ -112,8 +119,8 @@ public record RequiredTopic(
                             : "";
             bounds.add("expires: " + age + new ByteSize(bytes * defined.numPartitions()));
         }
-        if (KEPT_WHOLE.containsKey(topic)) {
-            bounds.add(KEPT_WHOLE.get(topic));
+        if (OWN_BOUNDS.containsKey(topic)) {
+            bounds.add(OWN_BOUNDS.get(topic));
         }
         if (bounds.isEmpty()) {
             throw new IllegalStateException("nothing bounds the size of " + topic);

@@ -85,6 +85,9 @@ public final class TopicDefinition {
         if (expiresBySize(topic)) {
             settings.putAll(sizeSettings(topic, partitions, config));
         }
+        if (topic.equals(Topics.LOG_INTEGRITY)) { // A truncation frees only whole segments.
+            settings.put("segment.bytes", String.valueOf(Topics.RECORD_BYTES_MAX));
+        }
         return new NewTopic(topic.name(), partitions, (short) config.replicationFactor())
                 .configs(settings);
     }

@@ -2,6 +2,7 @@ package io.cyxcloud.server.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.config.ConfigLoader;
 import java.util.List;
@@ -25,6 +26,16 @@ class RequiredTopicTest {
                                 .containsEntry("retention.bytes", "-1");
                     }
                 });
+    }
+
+    @Test
+    void noTopicOfTheCatalogueIsKeptWithoutALimit() {
+        assertThat(topics())
+                .extracting(RequiredTopic::name)
+                .containsAll(Topics.ALL.stream().map(Topic::name).toList());
+        assertThat(topics())
+                .extracting(RequiredTopic::bound)
+                .allMatch(bound -> bound.matches("(truncated|compacted|expires|limited): .+"));
     }
 
     @Test

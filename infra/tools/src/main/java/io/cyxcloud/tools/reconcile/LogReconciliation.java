@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -100,12 +102,14 @@ public final class LogReconciliation implements AutoCloseable {
         Set<TopicPartition> inputs = PartitionLeaders.awaitEndOffsets(admin, inputs()).keySet();
         Optional<ReconcileBase> base = ReconcileBase.choose(kafka, backup, inputs, progress);
         long generation = state().generation() + 1;
+        long startedOffset = integrityEnd();
         append(new ReconcileStarted(generation, System.currentTimeMillis()));
         await("metadata threads have not paused yet", this::memberCount);
         fenceProducers();
         if (state().generation() != generation) {
             throw new OperatorException("another 'cyxcloud log reconcile' has taken over");
         }
+        truncateIncidents(startedOffset);
         if (base.isEmpty() || base.get().mismatch(kafka, inputs).isPresent()) {
             // The log may have been truncated before the instances paused.
             base = ReconcileBase.choose(kafka, backup, inputs, progress);
@@ -261,6 +265,23 @@ public final class LogReconciliation implements AutoCloseable {
 
     private static Collection<String> sources() {
         return Topics.ALL.stream().map(Topic::name).filter(Topics::hasReferencedOffsets).toList();
+    }
+
+    private long integrityEnd() throws InterruptedException {
+        return Collections.max(
+                PartitionLeaders.awaitEndOffsets(admin, List.of(Topics.LOG_INTEGRITY.name()))
+                        .values());
+    }
+
+    /** Bounds the topic. The new generation's first record is at or after the given offset. */
+    private void truncateIncidents(long startedOffset) throws InterruptedException {
+        long before = startedOffset - IntegrityState.RECORDS_KEPT;
+        if (before > 0) {
+            TopicPartition partition = new TopicPartition(Topics.LOG_INTEGRITY.name(), 0);
+            AdminFutures.get(
+                    admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(before)))
+                            .all());
+        }
     }
 
     private void append(IntegrityEvent event) throws InterruptedException {

@@ -1,13 +1,18 @@
 package io.cyxcloud.placement.identity;
 
 import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.IdentityCommand;
+import io.cyxcloud.events.identity.IdentityCommand.SetEventLimit;
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityRejection;
 import io.cyxcloud.events.identity.IdentityReply;
+import io.cyxcloud.events.identity.IdentityReply.EntityDone;
 import io.cyxcloud.events.identity.IdentityReply.IdentityRejected;
+import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.identity.core.EntityDecider;
+import io.cyxcloud.placement.identity.core.EventBudget;
 import io.cyxcloud.placement.identity.core.IdentityDecider;
 import io.cyxcloud.placement.runtime.Aggregate;
 import io.cyxcloud.placement.runtime.Change;
@@ -34,6 +39,7 @@ public final class IdentityAggregate implements Aggregate<IdentityReply> {
     public IdentityAggregate(Rows rows, IdentityView view) {
         this.tables = new IdentityTables(rows);
         this.view = view;
+        tables.budget().alert().ifPresent(view.open()::raise);
     }
 
     @Override
@@ -53,16 +59,26 @@ public final class IdentityAggregate implements Aggregate<IdentityReply> {
     }
 
     private Change<IdentityReply> decide(IdentityCommand command, InputRecord at) {
-        Decision<IdentityEvent, IdentityReply> decision =
+        EventBudget before = tables.budget();
+        Decision<IdentityEvent, IdentityReply> unlimited =
                 switch (command) {
                     case IdentityCommand.ForUser typed ->
                             IdentityDecider.decide(tables.load(typed), typed);
                     case IdentityCommand.ForEntity typed ->
                             EntityDecider.decide(tables.load(typed), typed);
+                    case SetEventLimit _ -> Decision.reply(new EntityDone(Entity.user("")));
                 };
+        Decision<IdentityEvent, IdentityReply> decision = before.guard(command, unlimited);
+        EventBudget after =
+                command instanceof SetEventLimit set && tables.findReply(set.commandId()) == null
+                        ? new EventBudget(before.usedBytes(), set.sizeBytesMax())
+                        : before.plus(decision.events());
         Runnable store =
                 () -> {
                     decision.events().forEach(tables::store);
+                    if (!after.equals(before)) {
+                        store(after);
+                    }
                     tables.recordDecision(at.offset(), command.commandId(), decision.reply());
                 };
         return new Change<>(
@@ -70,5 +86,12 @@ public final class IdentityAggregate implements Aggregate<IdentityReply> {
                 decision.reply(),
                 store,
                 () -> EVENTS.events(decision.events(), at));
+    }
+
+    private void store(EventBudget budget) {
+        tables.store(budget);
+        budget.alert()
+                .ifPresentOrElse(
+                        view.open()::raise, () -> view.open().clear(AlertKind.IDENTITY_LOG_FULL));
     }
 }

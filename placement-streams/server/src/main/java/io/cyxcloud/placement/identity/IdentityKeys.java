@@ -4,6 +4,7 @@ import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.store.KeyBuilder;
+import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 import org.apache.kafka.common.utils.Bytes;
@@ -12,6 +13,7 @@ import org.apache.kafka.common.utils.Bytes;
  * Builds the keys of the identity store; {@link StoreKeys} has the conventions. Sizes are in bytes.
  *
  * <pre>
+ * 'B'                                             size and limit of the events, 8 bytes each
  * 'E'  kind name                                  policies, groups, roles; kind: U, G, R or P
  * 'a'  access-key                                 owner of the access key
  * 'e'  name                                       user
@@ -26,6 +28,10 @@ final class IdentityKeys {
     private static final int UUID_BYTES = 16;
 
     private IdentityKeys() {}
+
+    static Bytes budget() {
+        return new KeyBuilder('B').key();
+    }
 
     static Bytes user(String name) {
         return new KeyBuilder(USERS).text(name).key();

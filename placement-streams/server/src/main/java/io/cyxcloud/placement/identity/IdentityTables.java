@@ -34,10 +34,12 @@ import io.cyxcloud.events.state.AccessKeyOwnerRow;
 import io.cyxcloud.events.state.DecisionRow;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.identity.core.EntityState;
+import io.cyxcloud.placement.identity.core.EventBudget;
 import io.cyxcloud.placement.identity.core.IdentityFold;
 import io.cyxcloud.placement.identity.core.IdentityState;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.utils.Bytes;
@@ -192,6 +194,22 @@ public final class IdentityTables {
     public IdentityReply findReply(CommandId command) {
         DecisionRow row = rows.find(DECIDED, IdentityKeys.decided(command));
         return row == null ? null : row.reply();
+    }
+
+    public EventBudget budget() {
+        byte[] row = rows.findBytes(IdentityKeys.budget());
+        if (row == null) {
+            return EventBudget.INITIAL;
+        }
+        ByteBuffer fields = ByteBuffer.wrap(row);
+        return new EventBudget(fields.getLong(), fields.getLong());
+    }
+
+    public void store(EventBudget budget) {
+        ByteBuffer row = ByteBuffer.allocate(2 * Long.BYTES);
+        rows.putBytes(
+                IdentityKeys.budget(),
+                row.putLong(budget.usedBytes()).putLong(budget.sizeBytesMax()).array());
     }
 
     public void store(IdentityEvent event) {
