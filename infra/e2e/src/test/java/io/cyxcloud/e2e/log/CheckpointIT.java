@@ -15,6 +15,7 @@ import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.checkpoint.core.CheckpointStage;
 import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.server.PlacementService;
+import io.cyxcloud.placement.store.LiveRows;
 import io.cyxcloud.server.backup.CausalEndOffsets;
 import io.cyxcloud.server.backup.LogBackup;
 import io.cyxcloud.server.backup.LogExport;
@@ -45,6 +46,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -70,6 +72,7 @@ class CheckpointIT {
     }
 
     private final Map<String, Integer> written = new HashMap<>();
+    private final Map<StoreImage, List<StateRow>> savedImages = new HashMap<>();
     @TempDir private Path directory;
     private TestBucketClient objects;
     private CheckpointContext context;
@@ -101,7 +104,8 @@ class CheckpointIT {
                                 process.kafka(),
                                 process.foregroundLog(),
                                 files,
-                                directory.resolve("sort"));
+                                directory.resolve("sort"),
+                                this::scanSavedImage);
                 backup = new LogBackup(files, new LogIdentity(process.kafka(), admin).current());
                 offsets = new CausalEndOffsets(admin);
                 cluster.awaitHealthy(7);
@@ -110,6 +114,7 @@ class CheckpointIT {
                 stopsAtEveryStage();
                 skipsStepsUntilAClientWrites();
                 replacesADamagedCheckpoint();
+                replacesBothCheckpoints();
                 fencesAFormerLeader();
                 purgesOnRequest();
             }
@@ -167,6 +172,41 @@ class CheckpointIT {
                 .as("the previous one is now the older of the pair")
                 .hasSize(3);
         assertReplayMatchesLiveState("after-damage");
+    }
+
+    private void replacesBothCheckpoints() throws Exception {
+        for (StoreImage image : backup.checkpoint(backup.checkpoints().getFirst()).stores()) {
+            List<StateRow> rows = savedImages.computeIfAbsent(image, _ -> new ArrayList<>());
+            for (BackupFile file : image.files()) {
+                backup.read(file, LogBackup.ROWS, rows::add);
+            }
+        }
+        for (String name : backup.checkpoints()) {
+            backup.files().delete(name);
+        }
+        change("without-checkpoints");
+        try (CheckpointLeader leader = leader(_ -> {})) {
+            leader.checkpoint();
+        }
+        assertThat(backup.checkpoints()).hasSize(1);
+        assertRecoverable();
+        assertReplayMatchesLiveState("after-loss");
+        savedImages.clear();
+    }
+
+    /** Stands in for the stores of the leader's instance, as a standby that is behind. */
+    private OptionalLong scanSavedImage(String store, int partition, LiveRows.Sink sink)
+            throws IOException, InterruptedException {
+        for (var saved : savedImages.entrySet()) {
+            StoreImage image = saved.getKey();
+            if (image.store().equals(store) && image.partition() == partition) {
+                for (StateRow row : saved.getValue()) {
+                    sink.accept(row.key().toArray(), row.value().toArray());
+                }
+                return OptionalLong.of(image.changelogOffset());
+            }
+        }
+        return OptionalLong.empty();
     }
 
     private void fencesAFormerLeader() throws Exception {

@@ -8,6 +8,7 @@ import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.server.PlacementService;
+import io.cyxcloud.placement.store.LiveRows;
 import io.cyxcloud.server.checkpoint.CheckpointContext;
 import io.cyxcloud.server.checkpoint.CheckpointLoop;
 import io.cyxcloud.server.clusterfiles.ClusterFiles;
@@ -109,7 +110,8 @@ class StateLossIT {
                                         process.kafka(),
                                         process.foregroundLog(),
                                         files,
-                                        sortDir),
+                                        sortDir,
+                                        LiveRows.NONE),
                                 () -> true,
                                 List.of());
                 LogReader reader = new LogReader(cluster.kafka(), Map.of())) {

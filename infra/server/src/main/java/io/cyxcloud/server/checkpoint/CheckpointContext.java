@@ -3,6 +3,7 @@ package io.cyxcloud.server.checkpoint;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.placement.checkpoint.core.CheckpointSchedule;
+import io.cyxcloud.placement.store.LiveRows;
 import io.cyxcloud.server.clusterfiles.ClusterFiles;
 import io.cyxcloud.server.config.LogConfig;
 import io.cyxcloud.server.error.OperatorException;
@@ -13,9 +14,15 @@ import java.util.Map;
  * What the checkpoint leader works with. It owns none of it.
  *
  * @param tempDirectory holds sorted runs, which are unlinked as soon as they are opened
+ * @param liveRows read only if no checkpoint covers the beginning of a changelog
  */
 public record CheckpointContext(
-        LogConfig config, KafkaAccess kafka, EventLog log, ClusterFiles files, Path tempDirectory) {
+        LogConfig config,
+        KafkaAccess kafka,
+        EventLog log,
+        ClusterFiles files,
+        Path tempDirectory,
+        LiveRows liveRows) {
     /**
      * Checks the settings.
      *

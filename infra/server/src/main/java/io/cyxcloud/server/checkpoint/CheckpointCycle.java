@@ -10,6 +10,7 @@ import io.cyxcloud.server.backup.LogBackup;
 import io.cyxcloud.server.backup.core.BackupFile;
 import io.cyxcloud.server.backup.core.CheckpointManifest;
 import io.cyxcloud.server.backup.core.StepManifest;
+import io.cyxcloud.server.backup.core.StoreImage;
 import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
 import java.time.Duration;
@@ -46,6 +47,7 @@ final class CheckpointCycle {
     private final Progress progress;
     private final VerifiedCheckpoints verified;
     private final ArchiveWriter archive;
+    private final BaseImages bases;
 
     private Map<TopicPartition, Long> archived = Map.of();
     private Map<TopicPartition, Long> sizes = Map.of();
@@ -72,6 +74,7 @@ final class CheckpointCycle {
         this.steps = steps;
         this.truncation = truncation;
         this.progress = progress;
+        this.bases = new BaseImages(context.liveRows(), backup, topics, steps, progress);
         this.verified =
                 new VerifiedCheckpoints(
                         backup,
@@ -201,6 +204,7 @@ final class CheckpointCycle {
         archive(topics.archived());
 
         progress.enter(CheckpointStage.CUT);
+        Map<TopicPartition, StoreImage> base = bases.find(newest().orElse(null));
         steps.open();
         Cuts cuts = Cuts.take(context.kafka(), admin, topics);
 
@@ -211,11 +215,13 @@ final class CheckpointCycle {
         abandoned = step.number();
         try (var files = new CheckpointFiles(context, backup, topics, step, cuts, progress)) {
             progress.enter(CheckpointStage.FILES);
-            manifest = files.write(newest().orElse(null), archived);
+            manifest = files.write(base, archived);
         } catch (OperatorException e) {
             verified.invalidate(); // The base may have been damaged since it was verified.
             throw e;
         }
+
+        bases.deleteCopies();
 
         progress.enter(CheckpointStage.VERIFY);
         verified.verifyFiles(manifest, progress);

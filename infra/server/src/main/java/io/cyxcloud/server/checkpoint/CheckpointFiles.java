@@ -32,10 +32,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 
 /** Writes the data files of one checkpoint. Blocking and not thread-safe. */
 final class CheckpointFiles implements AutoCloseable {
@@ -68,11 +66,12 @@ final class CheckpointFiles implements AutoCloseable {
     /**
      * Writes the files, and returns a manifest that is not yet stored.
      *
-     * @param base the newest verified checkpoint; null if there is none
+     * @param base the {@link BaseImages}
      * @param archived the offset after the last archived record of each partition
      * @throws OperatorException if the log lacks a record that the stores have applied
      */
-    CheckpointManifest write(@Nullable CheckpointManifest base, Map<TopicPartition, Long> archived)
+    CheckpointManifest write(
+            Map<TopicPartition, StoreImage> base, Map<TopicPartition, Long> archived)
             throws IOException, InterruptedException {
         List<StoreImage> images = writeImages(base);
         Map<TopicPartition, Long> ends = Offsets.byPartition(step.endOffsets());
@@ -96,24 +95,15 @@ final class CheckpointFiles implements AutoCloseable {
         reader.close();
     }
 
-    private List<StoreImage> writeImages(@Nullable CheckpointManifest base)
+    private List<StoreImage> writeImages(Map<TopicPartition, StoreImage> base)
             throws IOException, InterruptedException {
         ImageWriter writer =
                 new ImageWriter(backup, reader, context.tempDirectory(), step.number(), progress);
-        Map<TopicPartition, Long> beginnings = topics.offsets().startOffsets(topics.changelogs());
         List<StoreImage> images = new ArrayList<>();
         for (AggregateKind kind : TruncatedTopics.stores()) {
             for (TopicPartition changelog : topics.changelogOf(kind)) {
                 int partition = changelog.partition();
-                StoreImage before =
-                        Optional.ofNullable(base)
-                                .flatMap(manifest -> manifest.image(kind.store(), partition))
-                                .orElse(new StoreImage(kind.store(), partition, 0, List.of()));
-                if (before.changelogOffset() < beginnings.getOrDefault(changelog, 0L)) {
-                    throw new OperatorException(
-                            "no readable checkpoint has the truncated records of %s. Bring back all nodes, and keep the metadata instances' state directories"
-                                    .formatted(changelog));
-                }
+                StoreImage before = Objects.requireNonNull(base.get(changelog));
                 long cut = Objects.requireNonNull(cuts.changelogs().get(changelog));
                 images.add(
                         writer.write(

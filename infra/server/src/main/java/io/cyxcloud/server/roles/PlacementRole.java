@@ -117,7 +117,8 @@ final class PlacementRole {
                         context.kafka(),
                         context.foregroundLog(),
                         files,
-                        config.placement().dataDir().resolve("sort"));
+                        config.placement().dataDir().resolve("sort"),
+                        service.liveRows());
         StorePurgeAgent agent =
                 parts.add(
                         new StorePurgeAgent(

@@ -31,6 +31,7 @@ import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.runtime.KafkaEmittedOffsets;
 import io.cyxcloud.placement.store.CheckpointSource;
+import io.cyxcloud.placement.store.LiveRows;
 import io.cyxcloud.placement.store.live.KafkaChangelogs;
 import io.cyxcloud.placement.store.live.LiveStores;
 import io.cyxcloud.placement.store.live.StoreSettings;
@@ -276,6 +277,11 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
                 .filter(one -> one.state() == Future.State.SUCCESS)
                 .map(CompletableFuture::resultNow)
                 .toList();
+    }
+
+    /** Returns the rows of this instance's stores. */
+    public LiveRows liveRows() {
+        return stores::scan;
     }
 
     /** Returns the consumer group id, with which changelogs and transactional ids start. */

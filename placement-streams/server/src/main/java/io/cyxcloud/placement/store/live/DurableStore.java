@@ -25,9 +25,6 @@ import org.slf4j.LoggerFactory;
  * <p>One thread at a time may take snapshots and compact, while another closes the store.
  */
 final class DurableStore {
-    /** Longer than any transaction. */
-    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(15);
-
     /** Covers the flush of the write buffers. */
     private static final long FREE_BYTES_MIN = 8L << 20;
 
@@ -123,7 +120,7 @@ final class DurableStore {
         try {
             long rowCount = store.rows().rowCount();
             store.rows().snapshotTo(target);
-            Optional<ChangelogPosition> after = store.awaitCommitted(COMMIT_TIMEOUT);
+            Optional<ChangelogPosition> after = store.awaitCommitted(OpenStore.COMMIT_TIMEOUT);
             if (after.isEmpty()) {
                 return false;
             }

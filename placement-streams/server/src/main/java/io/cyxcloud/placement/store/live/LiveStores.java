@@ -1,12 +1,14 @@
 package io.cyxcloud.placement.store.live;
 
 import io.cyxcloud.placement.store.CheckpointSource;
+import io.cyxcloud.placement.store.LiveRows;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
@@ -159,6 +161,14 @@ public final class LiveStores implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         context.changelogs().close();
+    }
+
+    /** See {@link LiveRows#scan}. */
+    public OptionalLong scan(String store, int partition, LiveRows.Sink sink)
+            throws IOException, InterruptedException {
+        String topic = context.settings().changelogTopic().apply(store);
+        OpenStore open = find(new TopicPartition(topic, partition));
+        return open == null ? OptionalLong.empty() : OptionalLong.of(open.scan(sink));
     }
 
     /** Returns the open store of a changelog partition; null if there is none. Does not block. */

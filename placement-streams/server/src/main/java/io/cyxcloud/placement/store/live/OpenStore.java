@@ -1,6 +1,8 @@
 package io.cyxcloud.placement.store.live;
 
+import io.cyxcloud.placement.store.LiveRows;
 import io.cyxcloud.placement.store.RocksStore;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -8,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class OpenStore {
     /** Restoring a record costs as much as restoring this many additional bytes. */
     private static final int RECORD_COST_BYTES = 300;
+
+    /** Longer than any transaction. */
+    static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(15);
 
     private final RocksStore rows;
 
@@ -147,6 +153,22 @@ final class OpenStore {
             TimeUnit.NANOSECONDS.timedWait(this, remainingNs);
         }
         return Optional.of(position);
+    }
+
+    /** See {@link LiveRows#scan}. */
+    long scan(LiveRows.Sink sink) throws IOException, InterruptedException {
+        long from = position().firstNeeded();
+        // The first byte of every key is ASCII.
+        try (var all = rows.range(Bytes.wrap(new byte[0]), Bytes.wrap(new byte[] {-1}), false)) {
+            while (all.hasNext()) {
+                KeyValue<Bytes, byte[]> row = all.next();
+                sink.accept(row.key.get(), row.value);
+            }
+        }
+        if (awaitCommitted(COMMIT_TIMEOUT).isEmpty()) {
+            throw new IOException("a store closed or did not commit while it was read");
+        }
+        return from;
     }
 
     void close() {

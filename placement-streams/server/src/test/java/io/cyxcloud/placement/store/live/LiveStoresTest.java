@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.placement.store.BoundedRocksDb;
+import io.cyxcloud.placement.store.LiveRows;
 import io.cyxcloud.placement.store.RocksStore;
 import io.cyxcloud.testkit.Seeds;
 import java.io.IOException;
@@ -58,6 +59,28 @@ class LiveStoresTest {
     void stop() {
         slot.close(store);
         stores.close();
+    }
+
+    @Test
+    void aScanReturnsThePositionBeforeItAndFailsIfItsRowsNeverCommit() throws Exception {
+        put("a", "1");
+        commit();
+        long before = store.position().firstNeeded();
+        put("b", "2");
+        List<byte[]> keys = new ArrayList<>();
+        LiveRows.Sink commitsAtTheLastRow =
+                (key, _) -> {
+                    keys.add(key);
+                    if (keys.size() == 2) {
+                        commit();
+                    }
+                };
+        assertThat(store.scan(commitsAtTheLastRow)).isEqualTo(before);
+        assertThat(keys).hasSize(2);
+
+        put("c", "3");
+        Thread.currentThread().interrupt(); // Ends the wait for a commit that never comes.
+        assertThatThrownBy(() -> store.scan((_, _) -> {})).isInstanceOf(InterruptedException.class);
     }
 
     @Test
