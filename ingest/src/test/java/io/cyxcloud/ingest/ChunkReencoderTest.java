@@ -154,6 +154,19 @@ class ChunkReencoderTest {
     }
 
     @Test
+    void aShardWhoseHashCannotBeCheckedIsNotCopied() throws IOException {
+        byte[] body = bytes(MIB);
+        StreamManifest stream = write(path.writer(), body);
+        ShardId shard = new ShardId(new ChunkId(stream.stream(), 0), 4);
+        cluster.flipSilently(shard);
+        cluster.failingStats.add(shard);
+
+        reencode(stream.stream(), false, SCHEMES.getFirst());
+
+        assertThat(read(stream, () -> {})).isEqualTo(body);
+    }
+
+    @Test
     void anUnreadableChunkIsNotPlacedAgain() throws IOException {
         StreamManifest stream = write(path.writer(), bytes(MIB));
         for (int index = 0; index < 5; index++) {

@@ -2,9 +2,9 @@ package io.cyxcloud.ingest;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ChunkLocation;
-import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
+import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.value.Bytes;
@@ -74,6 +74,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     final List<NodeInfo> nodes = new ArrayList<>();
     final Map<NodeId, Fault> faults = new ConcurrentHashMap<>();
     final Set<ShardId> failingChecksum = ConcurrentHashMap.newKeySet();
+    final Set<ShardId> failingStats = ConcurrentHashMap.newKeySet();
     final List<ShardEvent> reports = Collections.synchronizedList(new ArrayList<>());
 
     /** The log time on which leases are based. */
@@ -286,6 +287,9 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
 
     @Override
     public CompletableFuture<ShardStat> stat(NodeInfo node, ShardId id) {
+        if (failingStats.contains(id)) {
+            return CompletableFuture.failedFuture(new IllegalStateException("no stat of " + id));
+        }
         return respond(
                 node,
                 () -> {

@@ -19,7 +19,9 @@ public record ChunkPlan(ChunkSizes sizes, long lengthBytes) {
     public static final int SEGMENT_BYTES = 64 << 10;
 
     public static final int CHUNK_SIZE_BYTES_MIN = 256 << 10;
-    public static final int CHUNK_SIZE_BYTES_MAX = 64 << 20;
+
+    /** A chunk must fit one shard, because it is re-encoded with k = 1 if the cluster shrinks. */
+    public static final int CHUNK_SIZE_BYTES_MAX = 32 << 20;
 
     public ChunkPlan {
         if (lengthBytes < 0 || (sizes.firstBytes() == 0) != (lengthBytes == 0)) {

@@ -4,16 +4,15 @@ import io.cyxcloud.events.value.ChunkSizes;
 
 /**
  * Chooses the chunk sizes of a stream. Sizes are plaintext bytes and multiples of 64 KiB, from 256
- * KiB to 64 MiB. A stream shorter than one chunk becomes a single smaller chunk.
+ * KiB to 32 MiB. A stream shorter than one chunk becomes a single smaller chunk.
  */
 public sealed interface ChunkSizing {
     /**
      * Returns the sizes for a stream.
      *
      * @param lengthBytes negative if the length is not known in advance
-     * @param chunkSizeBytesMax the largest chunk whose shards a node accepts; a power of two
      */
-    ChunkSizes sizes(long lengthBytes, int chunkSizeBytesMax);
+    ChunkSizes sizes(long lengthBytes);
 
     /**
      * Returns the sizes to use instead of the planned ones, given how long the client took to send
@@ -28,15 +27,15 @@ public sealed interface ChunkSizing {
                     || chunkSizeBytes > ChunkPlan.CHUNK_SIZE_BYTES_MAX
                     || chunkSizeBytes % ChunkPlan.SEGMENT_BYTES != 0) {
                 throw new IllegalArgumentException(
-                        "chunk size %d: expected a multiple of 65536 from 262144 to 67108864"
+                        "chunk size %d: expected a multiple of 65536 from 262144 to 33554432"
                                 .formatted(chunkSizeBytes));
             }
         }
 
         @Override
-        public ChunkSizes sizes(long lengthBytes, int chunkSizeBytesMax) {
-            int size = Math.min(chunkSizeBytes, chunkSizeBytesMax);
-            return ChunkSizes.uniform(lengthBytes < 0 ? size : (int) Math.min(lengthBytes, size));
+        public ChunkSizes sizes(long lengthBytes) {
+            return ChunkSizes.uniform(
+                    lengthBytes < 0 ? chunkSizeBytes : (int) Math.min(lengthBytes, chunkSizeBytes));
         }
 
         @Override
@@ -56,16 +55,13 @@ public sealed interface ChunkSizing {
         /** Full-size chunks need about 1 MiB/s. */
         public static final Adaptive DEFAULT = new Adaptive(30_000);
 
-        /** Larger chunks save little more, and leave room for few repairs at a time. */
-        private static final int CHUNK_BYTES = 32 << 20;
-
         private static final int UNKNOWN_LENGTH_CHUNK_BYTES = 4 << 20;
 
         @Override
-        public ChunkSizes sizes(long lengthBytes, int chunkSizeBytesMax) {
-            int size = Math.min(CHUNK_BYTES, chunkSizeBytesMax);
+        public ChunkSizes sizes(long lengthBytes) {
+            int size = ChunkPlan.CHUNK_SIZE_BYTES_MAX;
             return lengthBytes < 0
-                    ? new ChunkSizes(Math.min(UNKNOWN_LENGTH_CHUNK_BYTES, size), size)
+                    ? new ChunkSizes(UNKNOWN_LENGTH_CHUNK_BYTES, size)
                     : ChunkSizes.uniform((int) Math.min(lengthBytes, size));
         }
 

@@ -39,11 +39,11 @@ public final class ChunkContent {
     }
 
     /**
-     * Reads all shards, and reports and avoids those that do not match their hash. This replaces
-     * the authentication that a reader with the key would do.
+     * Reads all shards, and from then on uses only those that matched their hash. This replaces the
+     * authentication that a reader with the key would do.
      */
-    public void excludeCorruptShards() {
-        new CorruptShardFinder(parts).excludeCorrupt(sources);
+    public void excludeUnverifiedShards() {
+        new CorruptShardFinder(parts).excludeUnverified(sources);
     }
 
     /**

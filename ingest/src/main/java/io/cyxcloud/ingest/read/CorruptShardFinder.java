@@ -8,6 +8,7 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.ingest.shards.ShardScan;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 
 /**
  * Identifies corrupt shards when a chunk passes every transport checksum but fails authentication.
@@ -15,35 +16,53 @@ import java.util.concurrent.CompletionException;
  * stored. Stateless.
  */
 final class CorruptShardFinder {
+    private enum Verdict {
+        INTACT,
+        CORRUPT,
+        UNKNOWN
+    }
+
     private final ReaderDependencies parts;
 
     CorruptShardFinder(ReaderDependencies parts) {
         this.parts = parts;
     }
 
-    /** Reports the shards that do not match their recorded hash, and excludes them. */
+    /**
+     * Reports the shards that do not match their recorded hash, and excludes them. Shards that
+     * cannot be checked stay in use, so the caller must authenticate what it reads.
+     */
     void excludeCorrupt(ShardSources sources) {
+        exclude(sources, verdict -> verdict == Verdict.CORRUPT);
+    }
+
+    /** Also excludes the shards that cannot be checked, for a caller without the key. */
+    void excludeUnverified(ShardSources sources) {
+        exclude(sources, verdict -> verdict != Verdict.INTACT);
+    }
+
+    private void exclude(ShardSources sources, Predicate<Verdict> isExcluded) {
         ChunkLocation location = sources.location();
         for (ShardLocation shard : location.shards()) {
             NodeInfo node = parts.directory().node(shard.node()).orElse(null);
-            if (node != null && !matches(location, shard, node)) {
-                sources.exclude(new ShardSources.Copy(shard.index(), node.id()));
+            if (isExcluded.test(node == null ? Verdict.UNKNOWN : check(location, shard, node))) {
+                sources.exclude(new ShardSources.Copy(shard.index(), shard.node()));
             }
         }
     }
 
-    private boolean matches(ChunkLocation location, ShardLocation shard, NodeInfo node) {
+    private Verdict check(ChunkLocation location, ShardLocation shard, NodeInfo node) {
         ShardId id = new ShardId(location.chunk(), shard.index());
         try {
             ShardStat stat = parts.transport().stat(node, id).join();
             Bytes hash = ShardScan.hash(parts.transport(), node, id, location.shardSizeBytes());
             if (hash.equals(stat.blake3())) {
-                return true;
+                return Verdict.INTACT;
             }
         } catch (CompletionException e) {
-            return true; // nothing to compare; the fetch will use another source
+            return Verdict.UNKNOWN;
         }
         parts.reports().corrupt(id, node.id(), "the bytes read do not match the stored hash");
-        return false;
+        return Verdict.CORRUPT;
     }
 }

@@ -15,7 +15,6 @@ import io.cyxcloud.ingest.shards.ShardFailureReporter;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.shards.Workspace;
 import io.cyxcloud.ingest.write.ChunkWriter;
-import io.cyxcloud.shardstore.protocol.ShardLimits;
 import java.io.InterruptedIOException;
 import java.util.Arrays;
 
@@ -58,26 +57,16 @@ public final class ChunkReencoder {
 
     /**
      * Copies a chunk, and returns when the copy is durable on its write quorum and placed in the
-     * log. Shards that do not match their hash are reported and not used.
+     * log. It uses only shards that match their hash, and reports those that do not.
      *
      * @param to an id that only this caller writes
      * @param storageClass has the scheme of the copy
      * @throws IngestException if the chunk cannot be read or the copy cannot be stored
-     * @throws IllegalArgumentException if the shards of the copy would be too large
      */
     public void copy(ChunkLocation from, boolean pack, ChunkId to, StorageClass storageClass)
             throws InterruptedIOException {
-        if (storageClass.scheme().shardSizeBytes(from.lengthBytes())
-                > ShardLimits.SHARD_SIZE_BYTES_MAX) {
-            throw new IllegalArgumentException(
-                    "chunk %s of %d bytes is too large for %s; add disks or upload the object again"
-                            .formatted(
-                                    from.chunk(),
-                                    from.lengthBytes(),
-                                    storageClass.scheme().family().label()));
-        }
         var content = new ChunkContent(from, pack, reads);
-        content.excludeCorruptShards();
+        content.excludeUnverifiedShards();
         int lengthBytes = from.lengthBytes();
         byte[] end = new byte[ChunkTail.FOOTER_BYTES_MAX];
         content.read(content.paddedBytes() - end.length, end, end.length);

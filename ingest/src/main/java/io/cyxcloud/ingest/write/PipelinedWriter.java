@@ -15,7 +15,6 @@ import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.api.ChunkTarget;
 import io.cyxcloud.ingest.api.IngestConfig;
 import io.cyxcloud.ingest.api.StreamWriter;
-import io.cyxcloud.ingest.core.ChunkPlan;
 import io.cyxcloud.ingest.crypto.DataKey;
 import io.cyxcloud.ingest.crypto.KeyProvider;
 import io.cyxcloud.ingest.crypto.SegmentCipher;
@@ -27,7 +26,6 @@ import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardFailureReporter;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.shards.Workspace;
-import io.cyxcloud.shardstore.protocol.ShardLimits;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -98,8 +96,7 @@ public final class PipelinedWriter implements StreamWriter {
         requireQuorum(target, storageClass);
         long startMs = System.currentTimeMillis();
         long leaseEndMs = parts.directory().leaseClockMs() + parts.config().leaseMs();
-        ChunkSizes planned =
-                parts.config().chunks().sizes(lengthBytes, chunkSizeBytesMax(storageClass));
+        ChunkSizes planned = parts.config().chunks().sizes(lengthBytes);
         try (DataKey key = DataKey.generate()) {
             WrappedKey wrapped = keys.wrap(key);
             SegmentFeed feed = new SegmentFeed(body, lengthBytes);
@@ -119,14 +116,6 @@ public final class PipelinedWriter implements StreamWriter {
             }
             throw e;
         }
-    }
-
-    /** The last MiB of the largest shard is room for the tags and the label. */
-    private static int chunkSizeBytesMax(StorageClass storageClass) {
-        long bytes =
-                (ShardLimits.SHARD_SIZE_BYTES_MAX - (1L << 20))
-                        * storageClass.scheme().dataShards();
-        return Integer.highestOneBit((int) Math.min(bytes, ChunkPlan.CHUNK_SIZE_BYTES_MAX));
     }
 
     @Override

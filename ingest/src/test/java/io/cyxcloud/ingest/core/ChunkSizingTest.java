@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.value.ChunkSizes;
+import io.cyxcloud.shardstore.protocol.ShardLimits;
 import io.cyxcloud.testkit.Seeds;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -15,23 +16,15 @@ class ChunkSizingTest {
     private static final long MIB = 1 << 20;
 
     @ParameterizedTest
-    @CsvSource({
-        // length, largest chunk for the scheme, expected chunk size; all in KiB
-        "0, 65536, 0",
-        "100, 65536, 100",
-        "16384, 65536, 16384",
-        "32769, 65536, 32768",
-        "5242880, 65536, 32768",
-        "5242880, 16384, 16384"
-    })
-    void computesChunkSizeForKnownLength(long lengthKib, int limitKib, long chunkKib) {
-        assertThat(ChunkSizing.Adaptive.DEFAULT.sizes(lengthKib * KIB, limitKib << 10))
+    @CsvSource({"0, 0", "100, 100", "16384, 16384", "32769, 32768", "5242880, 32768"})
+    void computesChunkSizeForKnownLength(long lengthKib, long chunkKib) {
+        assertThat(ChunkSizing.Adaptive.DEFAULT.sizes(lengthKib * KIB))
                 .isEqualTo(ChunkSizes.uniform((int) (chunkKib * KIB)));
     }
 
     @Test
     void unknownLengthStartsAt4MibAndDoublesEvery64Chunks() {
-        ChunkSizes sizes = ChunkSizing.Adaptive.DEFAULT.sizes(-1, 64 << 20);
+        ChunkSizes sizes = ChunkSizing.Adaptive.DEFAULT.sizes(-1);
         assertThat(sizes).isEqualTo(new ChunkSizes(4 << 20, 32 << 20));
         assertThat(sizes.sizeBytes(0)).isEqualTo(4 << 20);
         assertThat(sizes.sizeBytes(63)).isEqualTo(4 << 20);
@@ -49,14 +42,14 @@ class ChunkSizingTest {
     @Test
     void onlyASlowClientGetsSmallerChunks() {
         ChunkSizing sizing = ChunkSizing.Adaptive.DEFAULT;
-        ChunkSizes planned = sizing.sizes(9_000_001, 64 << 20);
+        ChunkSizes planned = sizing.sizes(9_000_001);
         assertThat(sizing.forClientSpeed(planned, 0)).isEqualTo(planned);
         assertThat(sizing.forClientSpeed(planned, 3_333)).isEqualTo(planned);
         assertThat(sizing.forClientSpeed(planned, 3_334)).isEqualTo(ChunkSizes.uniform(8 << 20));
         // 110 KiB/s
         assertThat(sizing.forClientSpeed(planned, 9_309)).isEqualTo(ChunkSizes.uniform(2 << 20));
         assertThat(sizing.forClientSpeed(planned, 99_000)).isEqualTo(ChunkSizes.uniform(1 << 20));
-        assertThat(sizing.forClientSpeed(sizing.sizes(-1, 64 << 20), 1_000))
+        assertThat(sizing.forClientSpeed(sizing.sizes(-1), 1_000))
                 .isEqualTo(new ChunkSizes(4 << 20, 16 << 20));
         assertThat(new ChunkSizing.Fixed(4 << 20).forClientSpeed(planned, 10_000))
                 .isEqualTo(planned);
@@ -81,9 +74,16 @@ class ChunkSizingTest {
     }
 
     @Test
+    void everyChunkFitsOneShardWithAMibForTagsAndLabel() {
+        assertThat(ChunkPlan.CHUNK_SIZE_BYTES_MAX + MIB)
+                .isLessThanOrEqualTo(ShardLimits.SHARD_SIZE_BYTES_MAX);
+        assertThatThrownBy(() -> new ChunkSizing.Fixed(33 << 20)).hasMessageContaining("33554432");
+    }
+
+    @Test
     void rejectsInvalidChunkSizes() {
         assertThatThrownBy(() -> new ChunkSizing.Fixed(100_000))
-                .hasMessageContaining("multiple of 65536 from 262144 to 67108864");
+                .hasMessageContaining("multiple of 65536 from 262144 to 33554432");
         assertThatThrownBy(() -> new ChunkSizes(3, 9)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new ChunkSizes(0, 4)).isInstanceOf(IllegalArgumentException.class);
     }

@@ -459,7 +459,7 @@ public record CyxConfig(
     public record Ingest(
             @Doc(
                             "plaintext size of a chunk, the unit of placement and repair, up to"
-                                    + " 64MiB; 0: 32MiB, or less for slow clients")
+                                    + " 32MiB; 0: 32MiB, or less for slow clients")
                     @Default("0")
                     ByteSize chunkSize,
             @Doc("bandwidth to the nodes in bytes per second; sets an upload's bytes in flight")
