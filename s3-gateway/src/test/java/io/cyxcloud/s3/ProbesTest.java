@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ class ProbesTest {
     ProbesTest(@TempDir Path directory) throws IOException {
         gateway =
                 new LoopbackGateway(
-                        directory, new Probes(alive::get, readable::get, ready::get, "9001"));
+                        directory, new Probes(probe(alive), probe(readable), probe(ready), "9001"));
     }
 
     @AfterEach
@@ -82,8 +83,13 @@ class ProbesTest {
 
     @Test
     void rejectsAConsoleThatIsNeitherPortNorUrl() {
-        assertThatThrownBy(() -> new Probes(alive::get, readable::get, ready::get, "nas:9001"))
+        assertThatThrownBy(
+                        () -> new Probes(probe(alive), probe(readable), probe(ready), "nas:9001"))
                 .hasMessageContaining("expected a port or an http");
+    }
+
+    private static Probes.Probe probe(AtomicBoolean passes) {
+        return () -> CompletableFuture.completedFuture(passes.get());
     }
 
     private void expect(List<String> paths, int status) throws IOException {

@@ -7,9 +7,6 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.HostAndPort;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Answers health checks, and redirects browsers from the root to the console.
@@ -20,27 +17,7 @@ import org.jspecify.annotations.Nullable;
  * reasons, because the client is anonymous. Thread-safe.
  */
 final class ProbeHandler {
-    /** A blocking check, of which concurrent requests share one run. */
-    private static final class Check {
-        private final BooleanSupplier passes;
-        private final String label;
-        private @Nullable CompletableFuture<Boolean> running;
-
-        Check(BooleanSupplier passes, String label) {
-            this.passes = passes;
-            this.label = label;
-        }
-
-        synchronized CompletableFuture<Boolean> run() {
-            if (running == null || running.isDone()) {
-                running =
-                        CompletableFuture.supplyAsync(
-                                        passes::getAsBoolean, Thread::startVirtualThread)
-                                .exceptionally(_ -> false);
-            }
-            return running;
-        }
-    }
+    private record Check(Probes.Probe probe, String label) {}
 
     private final Addressing addressing;
     private final String console;
@@ -99,9 +76,9 @@ final class ProbeHandler {
                             : "http://" + host(request) + ":" + console + "/";
             return request.response().setStatusCode(307).putHeader("Location", location).end();
         }
-        return Future.fromCompletionStage(check.run(), context)
+        return Future.fromCompletionStage(check.probe().passes(), context)
                 .compose(passed -> {
-                    String text = (passed ? "" : "not ") + check.label + "\n";
+                    String text = (passed ? "" : "not ") + check.label() + "\n";
                     request.response()
                             .setStatusCode(passed ? 200 : 503)
                             .putHeader("Content-Type", "text/plain; charset=utf-8")

@@ -1,22 +1,28 @@
 package io.cyxcloud.s3.http;
 
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The sources of the responses that the S3 port gives to health checks and browsers.
  *
- * @param isAlive whether the process can continue without a restart; thread-safe, may block briefly
- * @param isReadable whether the metadata responds; thread-safe, may block
- * @param isReady whether a default PUT would succeed; thread-safe, may block briefly
+ * @param isAlive whether the process can continue without a restart
+ * @param isReadable whether the metadata responds
+ * @param isReady whether a default PUT would succeed
  * @param console the console's URL, or its port on the request's host; empty for no redirect
  */
-public record Probes(
-        BooleanSupplier isAlive,
-        BooleanSupplier isReadable,
-        BooleanSupplier isReady,
-        String console) {
+public record Probes(Probe isAlive, Probe isReadable, Probe isReady, String console) {
+    /** One health check. Thread-safe. */
+    public interface Probe {
+        Probe PASSING = () -> CompletableFuture.completedFuture(true);
+
+        /**
+         * Starts the check without blocking. The result arrives in bounded time and never fails.
+         */
+        CompletableFuture<Boolean> passes();
+    }
+
     /** For a gateway without health checks or a console. */
-    public static final Probes NONE = new Probes(() -> true, () -> true, () -> true, "");
+    public static final Probes NONE = new Probes(Probe.PASSING, Probe.PASSING, Probe.PASSING, "");
 
     public Probes {
         if (!console.matches("|[1-9][0-9]{0,4}|https?://[!-~]+")) {

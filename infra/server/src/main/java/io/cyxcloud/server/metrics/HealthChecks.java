@@ -19,19 +19,27 @@ public final class HealthChecks {
     /** A role whose check takes longer than this is not ready. */
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final class Check {
+    /** A check that may block. Concurrent callers share one run. Thread-safe. */
+    public static final class Check {
         private final Supplier<Optional<String>> problem;
         private @Nullable CompletableFuture<Optional<String>> pending;
 
-        Check(Supplier<Optional<String>> problem) {
+        public Check(Supplier<Optional<String>> problem) {
             this.problem = problem;
         }
 
-        synchronized CompletableFuture<Optional<String>> run() {
+        /** Returns the problem, if any, within two seconds. Does not block, and never fails. */
+        public synchronized CompletableFuture<Optional<String>> run() {
             if (pending == null || pending.isDone()) {
                 pending = CompletableFuture.supplyAsync(problem, Thread::startVirtualThread);
             }
-            return pending;
+            return pending.copy()
+                    .completeOnTimeout(
+                            Optional.of(
+                                    "did not respond within " + CHECK_TIMEOUT.toSeconds() + " s"),
+                            CHECK_TIMEOUT.toMillis(),
+                            TimeUnit.MILLISECONDS)
+                    .exceptionally(e -> Optional.of(String.valueOf(e.getMessage())));
         }
     }
 
@@ -64,10 +72,15 @@ public final class HealthChecks {
 
     /** Returns why a role is not ready. Blocks for up to two seconds. */
     public Optional<String> problem(String role) {
+        return check(role).join();
+    }
+
+    /** Runs a role's check, as {@link Check#run} does. */
+    public CompletableFuture<Optional<String>> check(String role) {
         Check check = checks.get(role);
         return check == null
-                ? Optional.of("has not started")
-                : awaitResult(check.run(), System.nanoTime() + CHECK_TIMEOUT.toNanos());
+                ? CompletableFuture.completedFuture(Optional.of("has not started"))
+                : check.run();
     }
 
     /** Runs a role's check on this thread, without a timeout. For checks that do not block. */
@@ -85,11 +98,6 @@ public final class HealthChecks {
         return failure == null;
     }
 
-    /** Returns whether a role has started and is ready. Blocks for up to two seconds. */
-    public boolean isReady(String role) {
-        return problem(role).isEmpty();
-    }
-
     /** Returns why the process needs a restart, if it does. */
     Optional<String> failure() {
         return Optional.ofNullable(failure);
@@ -105,21 +113,9 @@ public final class HealthChecks {
         }
         Map<String, CompletableFuture<Optional<String>>> pending = new TreeMap<>();
         checks.forEach((role, check) -> pending.put(role, check.run()));
-        long deadlineNs = System.nanoTime() + CHECK_TIMEOUT.toNanos();
         Map<String, String> problems = new TreeMap<>();
-        pending.forEach((role, result) ->
-                awaitResult(result, deadlineNs).ifPresent(reason -> problems.put(role, reason)));
+        pending.forEach(
+                (role, result) -> result.join().ifPresent(reason -> problems.put(role, reason)));
         return problems;
-    }
-
-    private static Optional<String> awaitResult(
-            CompletableFuture<Optional<String>> pending, long deadlineNs) {
-        return pending.copy()
-                .completeOnTimeout(
-                        Optional.of("did not respond within " + CHECK_TIMEOUT.toSeconds() + " s"),
-                        Math.max(0, deadlineNs - System.nanoTime()),
-                        TimeUnit.NANOSECONDS)
-                .exceptionally(e -> Optional.of(String.valueOf(e.getMessage())))
-                .join();
     }
 }

@@ -60,6 +60,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -208,11 +209,12 @@ final class GatewayRole {
     }
 
     private static Probes probes(CyxConfig config, HealthChecks health, Metadata metadata) {
+        HealthChecks.Check readable = new HealthChecks.Check(() -> readinessProblem(metadata));
         try {
             return new Probes(
-                    health::isAlive,
-                    () -> readinessProblem(metadata).isEmpty(),
-                    () -> health.isReady(RoleKind.GATEWAY.command()),
+                    () -> CompletableFuture.completedFuture(health.isAlive()),
+                    () -> readable.run().thenApply(Optional::isEmpty),
+                    () -> health.check(RoleKind.GATEWAY.command()).thenApply(Optional::isEmpty),
                     config.gateway().console());
         } catch (IllegalArgumentException e) {
             throw new OperatorException("gateway.console: " + e.getMessage(), e);
