@@ -152,7 +152,7 @@ record Checkout(String name, Path home) implements Product {
         Path output = Files.createTempFile(parent, "cyxcloud-restore", ".log");
         progress.accept(name + ": writing and restoring the keys; its output is in " + output);
         try (ServerProcess process = new ServerProcess(name, new ProcessBuilder(command), output)) {
-            process.awaitExit();
+            var _ = process.awaitExit();
             Matcher restored = RESTORED.matcher(process.output());
             if (!restored.find()) {
                 throw process.failure("did not report a restore");

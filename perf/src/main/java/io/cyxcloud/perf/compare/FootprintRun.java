@@ -81,10 +81,12 @@ final class FootprintRun implements AutoCloseable {
                         List.of("status", "--data", data));
         if (mode == Mode.SERVER) {
             progress.accept("waiting for the class archives");
-            Thread.sleep(ARCHIVE_DELAY);
             for (List<String> command : commands) {
                 var _ = cpuSeconds(command);
             }
+            Thread.sleep(ARCHIVE_DELAY);
+            // The archives are written at the lowest priority, so leave the CPU to them.
+            server.process().terminate();
             awaitArchives();
         }
         double[] restarts = new double[rounds];
@@ -155,7 +157,11 @@ final class FootprintRun implements AutoCloseable {
         String name = checkout.name() + " " + arguments.getFirst();
         try (ServerProcess process =
                 new ServerProcess(name, builder, directory.resolve("command"))) {
-            process.awaitExit();
+            // A failed command is cheap. The exit code 1 of status only means "degraded".
+            int exitCode = process.awaitExit();
+            if (exitCode > (arguments.getFirst().equals("status") ? 1 : 0)) {
+                throw process.failure("exited with code " + exitCode);
+            }
             Matcher times = CPU_TIMES.matcher(process.output());
             if (!times.find()) {
                 throw process.failure("did not report its CPU time");
@@ -174,7 +180,7 @@ final class FootprintRun implements AutoCloseable {
                 throw new IOException(
                         "the class archives were not written within "
                                 + TIMEOUT.toMinutes()
-                                + " minutes");
+                                + " minutes: stop other work on this machine");
             }
             Thread.sleep(ARCHIVE_POLL);
         }

@@ -72,9 +72,9 @@ final class ServerProcess implements AutoCloseable {
         process.descendants().forEach(descendants::add);
     }
 
-    /** Waits for a command that ends by itself. */
-    void awaitExit() throws InterruptedException {
-        var _ = process.waitFor();
+    /** Waits for a command that ends by itself, and returns its exit code. */
+    int awaitExit() throws InterruptedException {
+        return process.waitFor();
     }
 
     String output() throws IOException {
@@ -93,13 +93,18 @@ final class ServerProcess implements AutoCloseable {
         return ProcessTable.read().residentBytesOf(List.of(process.pid()));
     }
 
-    /** Stops the server with SIGTERM, and waits until it has exited. */
+    /** Stops the server with SIGTERM, and then kills what is left of its descendants. */
     void stop() throws IOException, InterruptedException {
+        terminate();
+        close();
+    }
+
+    /** Sends SIGTERM to the server alone, and waits until it has exited. */
+    void terminate() throws IOException, InterruptedException {
         process.destroy();
         if (!process.waitFor(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             throw failure("did not stop within " + STOP_TIMEOUT.toSeconds() + " s");
         }
-        close();
     }
 
     /** Returns an error that includes the end of the server's output. */

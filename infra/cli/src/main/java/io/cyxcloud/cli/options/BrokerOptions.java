@@ -80,6 +80,11 @@ public final class BrokerOptions {
         return loaded;
     }
 
+    /** Returns whether an option other than {@code --data} changes the configuration. */
+    public boolean hasOverrides() {
+        return bootstrap != null || config.isGiven();
+    }
+
     /** Returns the dev cluster's directory, which may not exist. */
     public Path data() {
         return data == null ? Path.of("data") : data;

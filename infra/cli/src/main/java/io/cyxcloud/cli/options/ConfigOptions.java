@@ -22,6 +22,11 @@ public final class ConfigOptions {
                     "Override a key from the file or the environment, such as gateway.port=9001.")
     private List<String> assignments = new ArrayList<>();
 
+    /** Returns whether the command line has one of these options. */
+    boolean isGiven() {
+        return file != null || !assignments.isEmpty();
+    }
+
     /**
      * Returns a loader that applies defaults, the file, the environment and --set, in that order. A
      * command may add further overrides.

@@ -1,6 +1,7 @@
 package io.cyxcloud.cli.roles;
 
 import io.cyxcloud.cli.options.ConfigOptions;
+import io.cyxcloud.cli.status.StatusCommand;
 import io.cyxcloud.ingest.warmup.KernelWarmup;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.error.OperatorException;
@@ -126,6 +127,12 @@ public final class ServerCommand implements Callable<Integer> {
         printBanner(machine);
         machine.start();
         machine.protection().forEach(line -> print("  " + line));
+        try (var _ = StatusCommand.serve(machine)) {
+            runReady(machine, stop);
+        }
+    }
+
+    private static void runReady(Machine machine, ShutdownSignal stop) throws Exception {
         double seconds = ManagementFactory.getRuntimeMXBean().getUptime() / 1e3;
         print(String.format(Locale.ROOT, "Ready in %.1f s.", seconds));
         CompletableFuture.delayedExecutor(REMAINING_DELAY_MS, TimeUnit.MILLISECONDS)

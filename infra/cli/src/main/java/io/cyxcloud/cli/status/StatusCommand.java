@@ -1,15 +1,21 @@
 package io.cyxcloud.cli.status;
 
 import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.status.StatusSocket.Output;
 import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.run.Machine;
 import io.cyxcloud.server.status.ClusterStatusReader;
 import io.cyxcloud.server.status.StatusJson;
 import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.HealthVerdict;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,8 +51,57 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
 
+    /** Responds to this command on a server's machine, until the result is closed. */
+    public static AutoCloseable serve(Machine machine) {
+        try {
+            return StatusSocket.serve(
+                    machine.runDirectory().statusSocket(),
+                    json -> read(machine.operatorConfig().load(), json));
+        } catch (IOException e) {
+            LoggerFactory.getLogger(StatusCommand.class)
+                    .info("'cyxcloud status' will connect to the brokers itself: {}", e.toString());
+            return () -> {};
+        }
+    }
+
+    private static Output read(CyxConfig config, boolean json) throws InterruptedException {
+        try (ClusterStatusReader cluster = ClusterStatusReader.open(config, COUNT_TIMEOUT)) {
+            ClusterStatus status = cluster.read();
+            return new Output(status.verdict().state().exitStatus(), format(status, json));
+        }
+    }
+
+    private static String format(ClusterStatus status, boolean json) {
+        return json ? StatusJson.of(status) + "\n" : StatusReport.text(status);
+    }
+
     @Override
     public Integer call() throws InterruptedException {
+        try {
+            Optional<Output> served = watch ? Optional.empty() : requestFromServer();
+            if (served.isEmpty()) {
+                return readCluster();
+            }
+            print(served.get().text());
+            return served.get().exitStatus();
+        } catch (OperatorException | LogUnavailableException e) {
+            HealthVerdict verdict = HealthVerdict.unreachable(String.valueOf(e.getMessage()));
+            print(json ? StatusJson.of(verdict) + "\n" : StatusReport.text(verdict));
+            return verdict.state().exitStatus();
+        }
+    }
+
+    private Optional<Output> requestFromServer() {
+        if (broker.hasOverrides()) {
+            return Optional.empty();
+        }
+        return broker.server()
+                .flatMap(server ->
+                        StatusSocket.request(
+                                server.run().statusSocket(), json, StatusSocket.GREETING_TIMEOUT));
+    }
+
+    private int readCluster() throws InterruptedException {
         try (ClusterStatusReader cluster =
                 ClusterStatusReader.open(broker.awaitCluster("status"), COUNT_TIMEOUT)) {
             ClusterStatus status = cluster.read();
@@ -57,15 +112,11 @@ public final class StatusCommand implements Callable<Integer> {
                 show(status);
             }
             return status.verdict().state().exitStatus();
-        } catch (OperatorException | LogUnavailableException e) {
-            HealthVerdict verdict = HealthVerdict.unreachable(String.valueOf(e.getMessage()));
-            print(json ? StatusJson.of(verdict) + "\n" : StatusReport.text(verdict));
-            return verdict.state().exitStatus();
         }
     }
 
     private void show(ClusterStatus status) {
-        String text = json ? StatusJson.of(status) + "\n" : StatusReport.text(status);
+        String text = format(status, json);
         print(watch && !json ? CLEAR + text : text);
     }
 

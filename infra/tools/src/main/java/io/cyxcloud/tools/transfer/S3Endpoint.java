@@ -5,6 +5,8 @@ import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.core.TransferItem;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.URI;
 import java.time.Duration;
@@ -115,6 +117,7 @@ public final class S3Endpoint implements AutoCloseable {
                 S3AsyncClient.builder()
                         .httpClientBuilder(
                                 NettyNioAsyncHttpClient.builder()
+                                        .sslProvider(tlsProvider(endpoint))
                                         .eventLoopGroup(SdkEventLoopGroup.create(threads))
                                         .maxConcurrency(CONNECTIONS_MAX)
                                         .readTimeout(SILENCE_MAX)
@@ -126,6 +129,13 @@ public final class S3Endpoint implements AutoCloseable {
                         .forcePathStyle(true)
                         .applyMutation(options)
                         .build();
+    }
+
+    /** The SDK's default loads the native TLS library, even for an endpoint without TLS. */
+    private static SslProvider tlsProvider(URI endpoint) {
+        return "http".equals(endpoint.getScheme())
+                ? SslProvider.JDK
+                : SslContext.defaultClientProvider();
     }
 
     private static void useMultipart(S3AsyncClientBuilder client) {

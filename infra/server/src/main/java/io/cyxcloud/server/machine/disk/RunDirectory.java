@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  * BASE/MACHINE_ID/server.json   {@link ServerInfo}, while the server runs
+ *                 status.sock   serves {@code cyxcloud status}, once the server is ready
  *                 roster.json
  *                 cluster/      pki/, keys/master.key, credentials
  * </pre>
@@ -114,6 +115,10 @@ public record RunDirectory(Path root) {
 
     public Path serverFile() {
         return root.resolve("server.json");
+    }
+
+    public Path statusSocket() {
+        return root.resolve("status.sock");
     }
 
     /** Returns the server that last announced itself here. It may have been killed since. */

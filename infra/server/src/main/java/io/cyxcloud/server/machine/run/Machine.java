@@ -175,6 +175,10 @@ public final class Machine implements AutoCloseable {
         startup.await(startLog(plan.shared().load())::pending);
     }
 
+    public RunDirectory runDirectory() {
+        return files.run();
+    }
+
     /** Returns the cluster's machines and disks. */
     public Roster roster() {
         return files.roster().current();
