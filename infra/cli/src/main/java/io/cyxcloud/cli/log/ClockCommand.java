@@ -35,7 +35,7 @@ public final class ClockCommand {
             description = "Confirm that the brokers' clock is right, and set log time to it.",
             footer = {
                 "Use it when 'cyxcloud status' reports a clock jump that is real, for example after"
-                        + " the cluster was stopped for months. This machine's clock must agree with the"
+                        + " the cluster was stopped for weeks. This machine's clock must agree with the"
                         + " brokers'.",
                 "After a forward jump, history, lifecycles and Object Lock retention expire as if"
                         + " that time had passed. This cannot be undone."

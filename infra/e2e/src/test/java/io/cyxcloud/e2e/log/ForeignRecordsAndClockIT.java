@@ -47,7 +47,7 @@ class ForeignRecordsAndClockIT {
     private static final String BUCKET = "survivor";
     private static final int SIZE = 100_000;
     private static final Duration WAIT_MAX = Duration.ofSeconds(60);
-    private static final long QUARTER_MS = Duration.ofDays(30).toMillis();
+    private static final long MONTH_MS = Duration.ofDays(30).toMillis();
     private static final long YEAR_MS = Duration.ofDays(365).toMillis();
 
     @TempDir private Path directory;
@@ -58,8 +58,8 @@ class ForeignRecordsAndClockIT {
         try (TestCluster cluster = TestCluster.start(data());
                 TestBucketClient objects = new TestBucketClient(cluster, BUCKET);
                 ForeignProducer producer = new ForeignProducer(kafka(cluster))) {
-            // Log time is as old as after a stop that exceeds placement.downtimeMax.
-            producer.setLogTime(System.currentTimeMillis() - QUARTER_MS);
+            // Log time is a month old, as after a month of downtime.
+            producer.setLogTime(System.currentTimeMillis() - MONTH_MS);
             objects.createBucket();
             objects.put("before", SIZE);
             asOfReadsSurvive(cluster, objects, () -> null);
@@ -87,7 +87,7 @@ class ForeignRecordsAndClockIT {
             assertThat(objects.get("before")).isEqualTo(TestBucketClient.content("before", SIZE));
             assertThat(objects.get("after")).isEqualTo(TestBucketClient.content("after", SIZE));
             assertThat(cli(1, "status"))
-                    .contains(foreign.size() + " foreign records", "90 days ahead of log time");
+                    .contains(foreign.size() + " foreign records", "30 days ahead of log time");
             assertThat(cli(0, "quarantine", "show", foreign.get(2)))
                     .contains("hello", "cyx-event-id");
             otherReadersSkipForeignRecords(cluster);
@@ -198,11 +198,7 @@ class ForeignRecordsAndClockIT {
             admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(-1))).all().get();
             List<Long> offsets =
                     producer.stamp(
-                            Topics.NODE_COMMANDS,
-                            nowMs + YEAR_MS,
-                            nowMs - QUARTER_MS,
-                            nowMs,
-                            nowMs);
+                            Topics.NODE_COMMANDS, nowMs + YEAR_MS, nowMs - MONTH_MS, nowMs, nowMs);
             RetentionBackstop.run(kafka, nowMs);
             assertThat(
                             admin.listOffsets(Map.of(partition, OffsetSpec.earliest()))

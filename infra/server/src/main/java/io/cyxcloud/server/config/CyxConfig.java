@@ -262,7 +262,7 @@ public record CyxConfig(
             @Doc(
                             "longest stop of the cluster after which log time catches up by itself;"
                                     + " a longer one needs 'cyxcloud clock confirm'")
-                    @Default("60d")
+                    @Default("3d")
                     Duration downtimeMax,
             @Doc(
                             "trim history automatically while more than a fifth of the nodes are"
