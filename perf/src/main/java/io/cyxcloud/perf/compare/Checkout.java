@@ -149,9 +149,10 @@ record Checkout(String name, Path home) implements Product {
         List<String> command = new ArrayList<>(List.of(launcher(), "bench", "metadata"));
         command.addAll(List.of("--restore", "--keys=" + objectCount, "--loads=LOOK_UPS"));
         command.addAll(List.of("--lookups=1", "--rounds=1", "--seconds=1", "--warmup-seconds=1"));
-        Path output = Files.createTempFile(parent, "cyxcloud-restore", ".log");
+        command.add("--nice=0"); // By default it raises its priority, and our run does not.
+        Path output = Files.createTempFile(parent.toAbsolutePath(), "cyxcloud-restore", ".log");
         progress.accept(name + ": writing and restoring the keys; its output is in " + output);
-        try (ServerProcess process = new ServerProcess(name, new ProcessBuilder(command), output)) {
+        try (ServerProcess process = new ServerProcess(name, isolated(command, parent), output)) {
             var _ = process.awaitExit();
             Matcher restored = RESTORED.matcher(process.output());
             if (!restored.find()) {
@@ -160,6 +161,19 @@ record Checkout(String name, Path home) implements Product {
             return Double.parseDouble(restored.group(1).replace(',', '.'));
         } finally {
             Files.delete(output);
+        }
+    }
+
+    /** Has a running server write a checkpoint, and waits for it. */
+    void checkpoint(Path directory) throws IOException, InterruptedException {
+        List<String> command =
+                List.of(launcher(), "log", "checkpoint", "--data", data(directory).toString());
+        try (ServerProcess process =
+                new ServerProcess(
+                        name, isolated(command, directory), directory.resolve("checkpoint"))) {
+            if (process.awaitExit() != 0) {
+                throw process.failure("did not write a checkpoint");
+            }
         }
     }
 

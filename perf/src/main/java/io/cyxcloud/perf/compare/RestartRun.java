@@ -51,9 +51,13 @@ final class RestartRun implements AutoCloseable {
         try (RestartRun run = new RestartRun(checkout, directory, progress)) {
             double empty = run.median("empty", rounds, false);
             run.fill(objectCount);
-            double loaded = run.median("loaded", rounds, false);
+            double afterLoad = run.median("directly after the load", 1, false);
+            // The load saturates the folds, so the automatic checkpoints time out while it runs.
+            run.progress.accept("waiting for a checkpoint");
+            checkout.checkpoint(directory);
+            double loaded = run.median("checkpointed", rounds, false);
             double withoutState = run.median("without local state", rounds, true);
-            return new RestartTimes(empty, loaded, withoutState);
+            return new RestartTimes(empty, afterLoad, loaded, withoutState);
         } finally {
             DirectoryTree.delete(directory);
         }

@@ -7,10 +7,11 @@ import org.jspecify.annotations.Nullable;
  * The seconds from launching a killed cluster to its first successful GET.
  *
  * @param empty with one object
- * @param loaded with all objects
- * @param withoutState with all objects, after the state stores were deleted
+ * @param afterLoad with all objects, directly after they were appended
+ * @param checkpointed with all objects, after a checkpoint
+ * @param withoutState with a checkpoint, after the state stores were deleted
  */
-record RestartTimes(double empty, double loaded, double withoutState) {
+record RestartTimes(double empty, double afterLoad, double checkpointed, double withoutState) {
     private static final double RESTART_RATIO_MAX = 1.5;
     private static final double RECOVERY_SPEEDUP_MIN = 3;
 
@@ -24,23 +25,27 @@ record RestartTimes(double empty, double loaded, double withoutState) {
                 new StringBuilder(
                         String.format(
                                 Locale.ROOT,
-                                "| first GET after kill -9 | empty | %,d objects | without local"
-                                        + " state |\n| --- | --- | --- | --- |\n"
-                                        + "| CyxCloud | %.1f s | %.1f s | %.1f s |\n",
+                                """
+                                | first GET after kill -9 | empty | %,d objects, after the load \
+                                | checkpointed | without local state |
+                                | --- | --- | --- | --- | --- |
+                                | CyxCloud | %.1f s | %.1f s | %.1f s | %.1f s |
+                                """,
                                 objectCount,
                                 empty,
-                                loaded,
+                                afterLoad,
+                                checkpointed,
                                 withoutState));
         if (baseline != null) {
             text.append(
                     String.format(
-                            Locale.ROOT, "| baseline, metadata only | | | %.1f s |\n", baseline));
+                            Locale.ROOT, "| baseline, metadata only | | | | %.1f s |\n", baseline));
         }
-        double ratio = loaded / empty;
+        double ratio = Math.max(afterLoad, checkpointed) / empty;
         text.append(
                 String.format(
                         Locale.ROOT,
-                        "\nA restart takes %.2f times as long as when empty (target: at most %.1f,"
+                        "\nThe slower restart takes %.2f times as long as when empty (target: at most %.1f,"
                                 + " %s).\n",
                         ratio,
                         RESTART_RATIO_MAX,
