@@ -37,6 +37,7 @@ public interface LogArchive {
             List<LoggedRecord> records = new ArrayList<>();
             ContainerFile.read(file.toArray(), RECORDS, records::add);
             records.removeIf(record -> record.offset() < from || record.offset() >= to);
+            records.replaceAll(ArchivedRecords::restore);
             return records;
         }
     }

@@ -3,8 +3,8 @@ package io.cyxcloud.server.archive;
 import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.codec.Decoded;
 import io.cyxcloud.events.codec.RecordDecoder;
-import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.codec.Redactor;
+import io.cyxcloud.events.log.ArchivedRecords;
 import io.cyxcloud.events.log.LogArchive;
 import io.cyxcloud.events.log.LoggedHeader;
 import io.cyxcloud.events.log.LoggedRecord;
@@ -54,10 +54,10 @@ final class SegmentBuilder<T> {
             case Decoded.Valid<T> valid -> {
                 Optional<byte[]> redacted = redactor.redact(valid.value());
                 byte[] value = redacted.orElse(record.value());
-                LoggedHeader marker = marker(value);
+                LoggedHeader marker = ArchivedRecords.OMITTED_MARKER;
                 add(
                         record,
-                        Bytes.copyOf(record.key()),
+                        ArchivedRecords.storedKey(record.key(), valid.value()),
                         Bytes.copyOf(value),
                         redacted.isPresent() ? List.of(marker, REDACTED) : List.of(marker));
             }
@@ -89,12 +89,6 @@ final class SegmentBuilder<T> {
             records.forEach(file::add);
             return file.finish();
         }
-    }
-
-    private LoggedHeader marker(byte[] value) {
-        byte[] checksum =
-                RecordMarker.of(topic.baseName(), value).lastHeader(RecordMarker.HEADER).value();
-        return new LoggedHeader(RecordMarker.HEADER, Bytes.copyOf(checksum));
     }
 
     private void add(

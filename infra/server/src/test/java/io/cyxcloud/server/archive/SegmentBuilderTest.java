@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.chunk.StreamEvent.PackReferenced;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.Decoded;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.log.ArchivedRecords;
+import io.cyxcloud.events.log.LogArchive.Segment;
+import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
@@ -45,12 +50,13 @@ class SegmentBuilderTest {
     private final Random random = new Random(Seeds.next());
     private final Map<Topic<?>, SegmentBuilder<?>> segments = new HashMap<>();
     private final Map<Topic<?>, AvroCodec<?>> codecs = new HashMap<>();
+    private final Map<Long, byte[]> keys = new HashMap<>();
     private long offset;
     private long nowMs = 1_800_000_000_000L;
 
     /** Covers every record that is written per object, from its PUT until it is packed. */
     @Test
-    void aSmallObjectTakesLessThan600ArchivedBytes() {
+    void aSmallObjectTakesLessThan300ArchivedBytesAndKeepsItsKeysAndMarkers() {
         BucketId bucket = new BucketId(id());
         StreamId pack = new StreamId(id());
         var shape =
@@ -138,10 +144,55 @@ class SegmentBuilderTest {
                             "aws-cli/2"));
         }
 
-        long sizeBytes =
-                segments.values().stream().mapToLong(segment -> segment.finish().length).sum();
+        long sizeBytes = 0;
+        for (SegmentBuilder<?> segment : segments.values()) {
+            Bytes file = Bytes.copyOf(segment.finish());
+            sizeBytes += file.size();
+            for (LoggedRecord record : new Segment(0, offset, file).records()) {
+                assertThat(record.toConsumerRecord().key()).isEqualTo(keys.remove(record.offset()));
+                assertThat(RecordMarker.isPresent(record.toConsumerRecord())).isTrue();
+            }
+        }
+        assertThat(keys).isEmpty();
         System.out.println("archived bytes per object: " + sizeBytes / OBJECT_COUNT);
-        assertThat(sizeBytes / OBJECT_COUNT).isLessThan(600);
+        assertThat(sizeBytes / OBJECT_COUNT).isLessThan(300);
+    }
+
+    @Test
+    void aKeyThatDoesNotFollowFromTheValueIsKept() {
+        Bytes key = bytes(16);
+        var dataKey = new WrappedKey("k1", bytes(60), bytes(8));
+        var shape = new PackShape("STANDARD", List.of(), RedundancyScheme.RS_10_4, SIZE_BYTES, 1);
+        var packed = new Packed(new StreamId(id()), 0, 0, 1, dataKey, 1, shape);
+        add(
+                Topics.OBJECT_EVENTS,
+                key.toArray(),
+                new DataRelocated(
+                        new BucketId(id()), "key", new VersionId(id()), 0, false, packed));
+
+        Bytes file = Bytes.copyOf(segments.values().iterator().next().finish());
+
+        assertThat(new Segment(0, 1, file).records().getFirst().key()).isEqualTo(key);
+    }
+
+    @Test
+    void aRecordOfNewerSoftwareWithoutItsKeyIsNotSkippedAsForeign() {
+        Bytes value = Bytes.copyOf(new byte[] {0, 0x40, 0, 0, 1, 0});
+        var stored =
+                new LoggedRecord(
+                        Topics.OBJECT_EVENTS.baseName(),
+                        0,
+                        0,
+                        nowMs,
+                        null,
+                        value,
+                        List.of(ArchivedRecords.OMITTED_MARKER));
+        Bytes file = Bytes.copyOf(SegmentBuilder.encode(List.of(stored)));
+
+        var record = new Segment(0, 1, file).records().getFirst().toConsumerRecord();
+
+        assertThat(RecordDecoder.strict(Topics.OBJECT_EVENTS, () -> 1).classify(record))
+                .isInstanceOf(Decoded.Newer.class);
     }
 
     @SuppressWarnings("unchecked") // Each topic has the codec of its own type.
@@ -150,6 +201,7 @@ class SegmentBuilderTest {
                 (AvroCodec<T>)
                         codecs.computeIfAbsent(topic, _ -> AvroCodec.strict(topic.valueType()));
         byte[] value = codec.encode(event);
+        keys.put(offset, key);
         nowMs += random.nextInt(5);
         var record =
                 new ConsumerRecord<>(
