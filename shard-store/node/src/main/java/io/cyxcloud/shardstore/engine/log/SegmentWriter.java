@@ -41,11 +41,14 @@ public final class SegmentWriter implements AutoCloseable {
      */
     private static final int BUFFER_BYTES_MAX = 1 << 20;
 
-    /** Preallocation step. Kept small because fourteen development nodes may share one disk. */
-    private static final long PREALLOCATE_BYTES = 16 << 20;
+    /** A preallocation step holds this many writes of the current size (D286). */
+    private static final int PREALLOCATE_WRITES = 4;
+
+    private static final long PREALLOCATE_BYTES_MIN = 2 << 20;
+    private static final long PREALLOCATE_BYTES_MAX = 16 << 20;
 
     /** With less free space, preallocation by nodes that share a disk could fill it. */
-    private static final long PREALLOCATE_FREE_BYTES_MIN = 128 * PREALLOCATE_BYTES;
+    private static final long PREALLOCATE_FREE_BYTES_MIN = 128 * PREALLOCATE_BYTES_MAX;
 
     /** A shorter unused region is not worth a hole, which splits the file's extents. */
     private static final int HOLE_BYTES_MIN = 64 << 10;
@@ -348,8 +351,13 @@ public final class SegmentWriter implements AutoCloseable {
 
     private void preallocate(long upTo) throws IOException {
         WritableSegment segment = newest();
+        long stepBytes =
+                Math.clamp(
+                        PREALLOCATE_WRITES * (upTo - segment.allocatedTo),
+                        PREALLOCATE_BYTES_MIN,
+                        PREALLOCATE_BYTES_MAX);
         while (segment.preallocatedTo < upTo) {
-            long bytes = Math.min(PREALLOCATE_BYTES, segmentSizeBytesMax - segment.preallocatedTo);
+            long bytes = Math.min(stepBytes, segmentSizeBytesMax - segment.preallocatedTo);
             if (files.freeBytes() >= PREALLOCATE_FREE_BYTES_MIN) {
                 segment.file.reserve(segment.preallocatedTo, bytes);
             }
