@@ -168,13 +168,18 @@ public final class BenchCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until no object is stored inline. */
-    public void awaitPacked() throws InterruptedException {
-        Metadata metadata = context.metadata(cluster.operatorConfig().load());
+    /** Returns the operator's metadata client, which this cluster owns. */
+    public Metadata metadata() {
+        return context.metadata(cluster.operatorConfig().load());
+    }
+
+    /** Waits until no object that was written before a time, in Unix ms, is stored inline. */
+    public void awaitPacked(long beforeMs) throws InterruptedException {
+        Metadata metadata = metadata();
         for (int number = 0; number < config.kafka().objectPartitions(); number++) {
             int partition = number;
             await(() ->
-                    metadata.inlineVersions(partition, Long.MAX_VALUE, Bytes.EMPTY, 1)
+                    metadata.inlineVersions(partition, beforeMs, Bytes.EMPTY, 1)
                             .versions()
                             .isEmpty());
         }

@@ -88,6 +88,12 @@ public final class StoredObjects implements Closeable {
         send(session -> session.delete(List.of(key(index))));
     }
 
+    /** Returns whether a request failed because an object is missing or has the wrong bytes. */
+    public static boolean isDataLoss(Exception failure) {
+        return failure.getCause() instanceof S3Failure s3
+                && (s3.kind().equals("wrong bytes") || s3.kind().contains("NoSuchKey"));
+    }
+
     private interface Request {
         void send(S3Session session) throws IOException;
     }
