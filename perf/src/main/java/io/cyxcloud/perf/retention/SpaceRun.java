@@ -32,12 +32,13 @@ import java.util.function.Consumer;
 final class SpaceRun {
     static final int OBJECT_BYTES = 4 << 10;
 
-    /** Commits share a sync, so many in flight are cheaper. */
-    private static final int CONCURRENCY = 256;
+    /** Commits share a sync, so many in flight are cheaper. A gateway admits 128. */
+    private static final int CONCURRENCY = 120;
 
     /** The load stays at most two batches ahead of the packer, which keeps the stores small. */
     private static final int BATCH_COUNT = 50_000;
 
+    private static final int PROGRESS_COUNT = 10_000;
     private static final int VERIFIED_COUNT = 1_000;
     private static final int REQUEST_ATTEMPTS_MAX = 1_000;
     private static final int STEP_ATTEMPTS_MAX = 100;
@@ -95,7 +96,6 @@ final class SpaceRun {
                 long startMs = System.currentTimeMillis();
                 long end = Math.min(count, from + BATCH_COUNT);
                 store(objects, workers, from, end);
-                report.accept(String.format(Locale.ROOT, "stored %,d objects", end));
                 long beforeMs = end == count ? Long.MAX_VALUE : startMs;
                 retries.run(
                         "wait for the packer",
@@ -150,6 +150,9 @@ final class SpaceRun {
                         long index = i;
                         retries.run(
                                 "store an object", REQUEST_ATTEMPTS_MAX, () -> objects.put(index));
+                        if ((i + 1) % PROGRESS_COUNT == 0) {
+                            report.accept(String.format(Locale.ROOT, "stored %,d objects", i + 1));
+                        }
                     }
                     return true;
                 };
