@@ -11,6 +11,8 @@ import io.cyxcloud.testkit.cluster.TestServer;
 import io.cyxcloud.testkit.cluster.VerifiedLoad;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,8 +42,15 @@ final class ServerCluster implements AutoCloseable {
                     .flatMap(setting -> Stream.of("--set", setting))
                     .toList();
 
-    /** Several servers that have just started share two cores. */
-    private static final List<String> JAVA_FLAGS = List.of("-XX:TieredStopAtLevel=1");
+    /** For several servers that have just started and share two cores. */
+    private static final List<String> QUICK_START =
+            List.of(
+                    "-XX:TieredStopAtLevel=1",
+                    "-XX:+UnlockDiagnosticVMOptions",
+                    "-XX:-BytecodeVerificationRemote");
+
+    /** Receives the servers' output after a failure. */
+    private static final Path KEPT_LOGS = Path.of("target", "server-logs");
 
     /** A server and its place in the network. */
     final class Machine {
@@ -49,14 +58,14 @@ final class ServerCluster implements AutoCloseable {
         private final TestServer server;
         private String address = network.assignAddress(namespace);
 
-        private Machine(List<String> wrapper) throws IOException {
+        private Machine(List<String> wrapper, List<String> javaFlags) throws IOException {
             List<String> command = new ArrayList<>(wrapper);
             // Unlike 'ip netns exec', nsenter leaves the control groups visible.
             command.addAll(
                     List.of("nsenter", "--net=/run/netns/" + namespace, launcher.toString()));
             server =
                     new TestServer(
-                            command, JAVA_FLAGS, directory.resolve("m" + (machines.size() + 1)));
+                            command, javaFlags, directory.resolve("m" + (machines.size() + 1)));
         }
 
         TestServer server() {
@@ -74,10 +83,12 @@ final class ServerCluster implements AutoCloseable {
 
         void partition() throws IOException {
             network.partition(namespace);
+            TestServer.report(this + " is cut off");
         }
 
         void heal() throws IOException {
             network.heal(namespace);
+            TestServer.report(this + " is connected again");
         }
 
         void changeAddress() throws IOException {
@@ -96,8 +107,8 @@ final class ServerCluster implements AutoCloseable {
     private final List<Machine> machines = new ArrayList<>();
     private final List<Machine> serving = new ArrayList<>();
     private final List<String> slowSteps = new ArrayList<>();
-    private final long startNs = System.nanoTime();
     private @Nullable VerifiedLoad load;
+    private String lastWait = "";
     private boolean finished;
 
     ServerCluster(Path directory) throws IOException {
@@ -106,13 +117,17 @@ final class ServerCluster implements AutoCloseable {
         this.network = new MachineNetwork();
     }
 
-    /**
-     * Starts the first machine.
-     *
-     * @param wrapper precedes the machine's command lines
-     */
-    Machine found(int diskCount, List<String> wrapper) throws IOException {
-        Machine first = add(diskCount, wrapper);
+    /** Starts the first machine. */
+    Machine found(int diskCount) throws IOException {
+        return found(add(diskCount, List.of(), QUICK_START));
+    }
+
+    /** Starts the first machine with limited memory, and with only the launcher's JVM flags. */
+    Machine found(int diskCount, MemoryLimit memory) throws IOException {
+        return found(add(diskCount, memory.wrapper(), List.of()));
+    }
+
+    private Machine found(Machine first) throws IOException {
         first.start("--bucket", BUCKET);
         first.server.awaitReady();
         serving.add(first);
@@ -127,7 +142,7 @@ final class ServerCluster implements AutoCloseable {
     /** Starts a new machine with a token, and returns at once. */
     Machine join(int diskCount) throws IOException, InterruptedException {
         String token = anyServer().output("join-token").strip();
-        Machine joining = add(diskCount, List.of());
+        Machine joining = add(diskCount, List.of(), QUICK_START);
         joining.start("--join", token);
         return joining;
     }
@@ -173,11 +188,7 @@ final class ServerCluster implements AutoCloseable {
             serving.forEach(machine -> machine.server.requireAlive());
         }
         Duration longest = load().takeLongestWait();
-        System.out.printf(
-                "at %d s, %s: the slowest request took %d ms%n",
-                Duration.ofNanos(System.nanoTime() - startNs).toSeconds(),
-                step,
-                longest.toMillis());
+        TestServer.report("%s: the slowest request took %d ms".formatted(step, longest.toMillis()));
         return longest;
     }
 
@@ -236,20 +247,41 @@ final class ServerCluster implements AutoCloseable {
                 assertThat(latest[0].path("atMs").asLong())
                         .as("%s", latest[0])
                         .isGreaterThan(sinceMs);
-                check.accept(latest[0]);
+                try {
+                    check.accept(latest[0]);
+                } catch (AssertionError e) {
+                    reportWait(e);
+                    throw e;
+                }
             });
         }
         return latest[0];
     }
 
+    private void reportWait(AssertionError unmet) {
+        String reason = String.valueOf(unmet.getMessage()).replaceAll("\\s+", " ");
+        if (!reason.equals(lastWait)) {
+            lastWait = reason;
+            TestServer.report("waiting: " + reason);
+        }
+    }
+
     /** Stops the load, and reads back every acknowledged write. */
-    void finish() throws InterruptedException {
+    void finish() throws IOException, InterruptedException {
         load().stop();
         load().verifyAll();
-        finished = true;
+        for (Machine machine : machines) {
+            for (Path output : machine.server.outputFiles()) {
+                assertThat(Files.readAllLines(output, StandardCharsets.ISO_8859_1))
+                        .filteredOn(line -> line.matches(".*OutOf(Direct)?MemoryError.*"))
+                        .as("%s", output)
+                        .isEmpty();
+            }
+        }
         if (Boolean.getBoolean("test.long")) {
             assertThat(slowSteps).as("outages over %s", OUTAGE_MAX).isEmpty();
         }
+        finished = true;
     }
 
     @Override
@@ -261,20 +293,30 @@ final class ServerCluster implements AutoCloseable {
             for (Machine machine : machines) {
                 machine.server.close();
                 if (!finished) {
-                    System.out.printf(
-                            "The output of %s ends with:%n%s%n",
-                            machine, machine.server.outputTail());
+                    keepOutput(machine);
                 }
             }
         }
+    }
+
+    private void keepOutput(Machine machine) throws IOException {
+        Path kept = KEPT_LOGS.resolve(directory.getFileName() + "-" + machine).toAbsolutePath();
+        Files.createDirectories(kept);
+        for (Path output : machine.server.outputFiles()) {
+            Files.copy(output, kept.resolve(output.getFileName()));
+        }
+        System.out.printf(
+                "The output of %s is in %s, and ends with:%n%s%n",
+                machine, kept, machine.server.outputTail());
     }
 
     private List<URI> endpoints() {
         return serving.stream().map(Machine::endpoint).toList();
     }
 
-    private Machine add(int diskCount, List<String> wrapper) throws IOException {
-        Machine machine = new Machine(wrapper);
+    private Machine add(int diskCount, List<String> wrapper, List<String> javaFlags)
+            throws IOException {
+        Machine machine = new Machine(wrapper, javaFlags);
         machines.add(machine);
         machine.server.addDisks(diskCount);
         return machine;

@@ -23,11 +23,16 @@ import org.junit.jupiter.api.io.TempDir;
 class ServerDisksIT {
     private static final int DISK_COUNT = 4;
 
+    /** Together, these are almost three times the server's direct memory. */
+    private static final int BURST_COUNT = 48;
+
+    private static final int BURST_OBJECT_BYTES = 16 << 20;
+
     @Test
     void losesEachDiskInTurn(@TempDir Path directory) throws Exception {
         try (MemoryLimit memory = new MemoryLimit(1L << 30);
                 ServerCluster cluster = new ServerCluster(directory)) {
-            Machine machine = cluster.found(DISK_COUNT, memory.wrapper());
+            Machine machine = cluster.found(DISK_COUNT, memory);
             TestServer server = machine.server();
             assertThat(server.output()).contains("RS(2,2)");
             checkHealthEndpoints(machine);
@@ -38,6 +43,7 @@ class ServerDisksIT {
             for (int number = 1; number <= DISK_COUNT; number++) {
                 Path disk = server.disks().get(number - 1);
                 Path lost = Files.move(disk, directory.resolve("lost"));
+                TestServer.report("disk " + number + " is gone");
                 awaitFailed(cluster, "m1-d" + number);
                 DirectoryTree.delete(lost);
                 cluster.resumed("disk " + number + " lost");
@@ -46,6 +52,10 @@ class ServerDisksIT {
                 var _ = cluster.awaitHealthy(DISK_COUNT);
                 cluster.resumed("disk " + number + " replaced");
             }
+
+            int storedCount = cluster.load().burst(BURST_COUNT, BURST_OBJECT_BYTES);
+            assertThat(storedCount).isPositive();
+            var _ = cluster.awaitRound(storedCount + " PUTs of the burst stored");
 
             server.stop();
             machine.start("--bucket", ServerCluster.BUCKET);

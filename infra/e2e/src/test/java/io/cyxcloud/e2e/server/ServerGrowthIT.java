@@ -16,7 +16,7 @@ class ServerGrowthIT {
     @Test
     void growsFromOneDiskToFourMachinesAndShrinks(@TempDir Path directory) throws Exception {
         try (ServerCluster cluster = new ServerCluster(directory)) {
-            Machine first = cluster.found(1, List.of());
+            Machine first = cluster.found(1);
             assertThat(first.server().output()).containsIgnoringCase("no redundancy");
             cluster.startLoad();
             addDisks(cluster, first, 1);
@@ -48,7 +48,7 @@ class ServerGrowthIT {
     @Test
     void resumesWithOneOfTwoMachines(@TempDir Path directory) throws Exception {
         try (ServerCluster cluster = new ServerCluster(directory)) {
-            Machine first = cluster.found(1, List.of());
+            Machine first = cluster.found(1);
             cluster.startLoad();
             Machine second = cluster.join(1);
             cluster.admit(second);

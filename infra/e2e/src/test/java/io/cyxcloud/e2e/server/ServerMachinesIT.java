@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three machines with two disks each. The first is killed and returns with another address, and the
- * second is cut off. The long profile does both to every machine.
+ * Three machines with two disks each. Each in turn is cut off, and then is killed and returns with
+ * another address.
  */
 @Tag("faults")
 @Tag("long")
@@ -31,23 +31,17 @@ class ServerMachinesIT {
     @Test
     void losesEachMachineInTurn(@TempDir Path directory) throws Exception {
         try (ServerCluster cluster = new ServerCluster(directory)) {
-            List<Machine> machines =
-                    List.of(cluster.found(2, List.of()), cluster.join(2), cluster.join(2));
+            Machine first = cluster.found(2);
+            cluster.startLoad();
+            List<Machine> machines = List.of(first, cluster.join(2), cluster.join(2));
             machines.forEach(cluster::admit);
             var _ = cluster.awaitHealthy(DISK_COUNT);
-            cluster.startLoad();
             cluster.awaitEncoded("RS(3,3)");
-            var _ = cluster.awaitRound("three machines");
+            cluster.resumed("two machines joined");
 
-            boolean all = Boolean.getBoolean("test.long");
-            for (Machine machine : all ? machines : machines.subList(0, 1)) {
-                kill(cluster, machine);
-            }
-            for (Machine machine : all ? machines : machines.subList(1, 2)) {
-                partition(
-                        cluster,
-                        machine,
-                        machines.get((machines.indexOf(machine) + 1) % machines.size()));
+            for (int i = 0; i < machines.size(); i++) {
+                partition(cluster, machines.get(i), machines.get((i + 1) % machines.size()));
+                kill(cluster, machines.get(i));
             }
             cluster.finish();
         }

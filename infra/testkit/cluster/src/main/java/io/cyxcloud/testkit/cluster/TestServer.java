@@ -12,10 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +67,11 @@ public final class TestServer implements AutoCloseable {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
+    /** Prints a line of progress with the time, for comparison with the servers' logs. */
+    public static void report(String line) {
+        System.out.printf("%tT.%<tL %s%n", LocalTime.now(ZoneId.systemDefault()), line);
+    }
+
     /** Adds empty directories, which the next start uses as disks. */
     public void addDisks(int count) throws IOException {
         for (int i = 0; i < count; i++) {
@@ -82,10 +90,14 @@ public final class TestServer implements AutoCloseable {
         arguments.addAll(options);
         disks.forEach(disk -> arguments.add(disk.toString()));
         startCount++;
+        report("starting " + this);
         ProcessBuilder builder = builder(arguments, javaFlags);
         builder.environment().put("CYXCLOUD_ROOT_ACCESS_KEY", ROOT.accessKey());
         builder.environment().put("CYXCLOUD_ROOT_SECRET_KEY", ROOT.secret());
-        process = builder.redirectErrorStream(true).redirectOutput(outputFile().toFile()).start();
+        process =
+                builder.redirectErrorStream(true)
+                        .redirectOutput(outputFile(startCount).toFile())
+                        .start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
     }
 
@@ -108,13 +120,18 @@ public final class TestServer implements AutoCloseable {
 
     /** Returns everything that the latest server process has printed. */
     public String output() {
-        return read(outputFile());
+        return read(outputFile(startCount));
     }
 
     /** Returns the end of {@link #output}, for the report of a failure. */
     public String outputTail() {
         String output = startCount == 0 ? "" : output();
         return output.substring(Math.max(0, output.length() - OUTPUT_SHOWN_MAX));
+    }
+
+    /** Returns the files with the output of all of this machine's server processes. */
+    public List<Path> outputFiles() {
+        return IntStream.rangeClosed(1, startCount).mapToObj(this::outputFile).toList();
     }
 
     /** Runs a command on this machine, to completion. */
@@ -153,6 +170,7 @@ public final class TestServer implements AutoCloseable {
     /** Sends SIGKILL, and waits until the process has ended. */
     public void kill() {
         requireAlive();
+        report("killing " + this);
         close();
     }
 
@@ -186,8 +204,8 @@ public final class TestServer implements AutoCloseable {
         return builder;
     }
 
-    private Path outputFile() {
-        return directory.resolve("server-" + startCount + ".out");
+    private Path outputFile(int start) {
+        return directory.resolve("server-" + start + ".out");
     }
 
     private static String read(Path file) {

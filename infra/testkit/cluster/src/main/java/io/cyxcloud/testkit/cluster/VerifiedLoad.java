@@ -43,6 +43,9 @@ public final class VerifiedLoad implements AutoCloseable {
     private static final int READERS_AT_END = 8;
     private static final long RETRY_MS = 100;
 
+    /** Requests that take longer are printed. */
+    private static final Duration SLOW = Duration.ofSeconds(5);
+
     /** The pauses keep the data small, and leave the cores to the servers. */
     private enum Workload {
         /** Stored in the log, and packed later. */
@@ -66,9 +69,13 @@ public final class VerifiedLoad implements AutoCloseable {
         }
     }
 
-    private record Stored(String key, int sizeBytes) {
+    private record Stored(String key, int sizeBytes, String contentSeed) {
+        Stored(String key, int sizeBytes) {
+            this(key, sizeBytes, key);
+        }
+
         byte[] content() {
-            return TestBucketClient.content(key, sizeBytes);
+            return TestBucketClient.content(contentSeed, sizeBytes);
         }
     }
 
@@ -78,6 +85,7 @@ public final class VerifiedLoad implements AutoCloseable {
     private final Map<URI, TestBucketClient> connections = new ConcurrentHashMap<>();
     private final List<Stored> acknowledged = new CopyOnWriteArrayList<>();
     private final Set<String> attempted = ConcurrentHashMap.newKeySet();
+    private final Set<String> errors = ConcurrentHashMap.newKeySet(); // the kinds that were printed
     private final List<Client> clients = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicInteger turn = new AtomicInteger();
@@ -106,13 +114,26 @@ public final class VerifiedLoad implements AutoCloseable {
 
     /** Returns a client that does not retry. It is closed with the load. */
     public TestBucketClient client(URI endpoint) {
-        var keys =
-                AwsBasicCredentials.create(TestServer.ROOT.accessKey(), TestServer.ROOT.secret());
-        return connections.computeIfAbsent(
-                endpoint,
-                _ ->
-                        new TestBucketClient(
-                                endpoint, StaticCredentialsProvider.create(keys), bucket, 1));
+        return connections.computeIfAbsent(endpoint, this::connect);
+    }
+
+    /**
+     * Sends PUTs to one server at once, without retries. Each must succeed or get SlowDown.
+     *
+     * @param count at most 50, the size of the client's connection pool
+     * @return the number of objects that were stored, which {@link #verifyAll} checks too
+     */
+    public int burst(int count, int sizeBytes) {
+        List<Stored> objects =
+                IntStream.range(0, count)
+                        .mapToObj(i -> new Stored("burst/" + i, sizeBytes, "burst"))
+                        .toList();
+        byte[] content = objects.getFirst().content();
+        try (TestBucketClient s3 = connect(endpoints.getFirst())) {
+            List<CompletableFuture<Boolean>> puts =
+                    objects.stream().map(object -> putOnce(s3, object, content)).toList();
+            return Math.toIntExact(puts.stream().filter(CompletableFuture::join).count());
+        }
     }
 
     /** Sends requests only to these servers, and repeats those that are waiting for another. */
@@ -143,16 +164,20 @@ public final class VerifiedLoad implements AutoCloseable {
 
     /** Returns the longest time that a request took, with its retries, since the last call. */
     public Duration takeLongestWait() {
+        errors.clear();
         return Duration.ofNanos(slowestNs.getAndSet(0));
     }
 
     /** Checks that every write acknowledged so far is listed and has the right content. */
     public void verifyAll() throws InterruptedException {
         List<Stored> all = List.copyOf(acknowledged);
-        retry(s3 -> {
-            List<String> listed = s3.keys().stream().filter(attempted::contains).toList();
-            assertThat(Set.copyOf(listed)).containsAll(all.stream().map(Stored::key).toList());
-        });
+        retry(
+                "LIST",
+                s3 -> {
+                    List<String> listed = s3.keys().stream().filter(attempted::contains).toList();
+                    assertThat(Set.copyOf(listed))
+                            .containsAll(all.stream().map(Stored::key).toList());
+                });
         AtomicInteger next = new AtomicInteger();
         List<Thread> readers =
                 IntStream.range(0, READERS_AT_END)
@@ -170,7 +195,7 @@ public final class VerifiedLoad implements AutoCloseable {
             reader.join(); // bounded by the retries
         }
         requireNoViolation();
-        System.out.println("read back " + all.size() + " acknowledged objects");
+        TestServer.report("read back " + all.size() + " acknowledged objects");
     }
 
     /** Lets the requests in flight finish, and sends no more. */
@@ -188,6 +213,30 @@ public final class VerifiedLoad implements AutoCloseable {
         stopped = true;
         threads.forEach(Thread::interrupt);
         connections.values().forEach(TestBucketClient::close);
+    }
+
+    private TestBucketClient connect(URI endpoint) {
+        var keys =
+                AwsBasicCredentials.create(TestServer.ROOT.accessKey(), TestServer.ROOT.secret());
+        return new TestBucketClient(endpoint, StaticCredentialsProvider.create(keys), bucket, 1);
+    }
+
+    private CompletableFuture<Boolean> putOnce(TestBucketClient s3, Stored object, byte[] content) {
+        attempted.add(object.key());
+        return s3.client()
+                .putObject(
+                        b -> b.bucket(bucket).key(object.key()),
+                        AsyncRequestBody.fromBytesUnsafe(content))
+                .handle((_, failure) -> {
+                    if (failure == null) {
+                        return acknowledged.add(object);
+                    }
+                    if (failure.getCause() instanceof S3Exception rejected
+                            && "SlowDown".equals(rejected.awsErrorDetails().errorCode())) {
+                        return false;
+                    }
+                    throw new AssertionError(object.key() + ": " + failure, failure);
+                });
     }
 
     private void requireNoViolation() {
@@ -233,21 +282,25 @@ public final class VerifiedLoad implements AutoCloseable {
     private void write(Stored object) throws InterruptedException {
         byte[] content = object.content();
         attempted.add(object.key());
-        retry(s3 -> {
-            if (content.length > PART_BYTES) {
-                upload(s3.client(), object.key(), content);
-            } else {
-                s3.put(object.key(), content);
-            }
-        });
+        retry(
+                "PUT " + object.key(),
+                s3 -> {
+                    if (content.length > PART_BYTES) {
+                        upload(s3.client(), object.key(), content);
+                    } else {
+                        s3.put(object.key(), content);
+                    }
+                });
         acknowledged.add(object);
     }
 
     private void read(Stored object) throws InterruptedException {
-        retry(s3 ->
-                assertThat(Arrays.equals(s3.get(object.key()), object.content()))
-                        .as("content of %s", object)
-                        .isTrue());
+        retry(
+                "GET " + object.key(),
+                s3 ->
+                        assertThat(Arrays.equals(s3.get(object.key()), object.content()))
+                                .as("content of %s", object)
+                                .isTrue());
     }
 
     private void upload(S3AsyncClient s3, String key, byte[] content) {
@@ -270,15 +323,20 @@ public final class VerifiedLoad implements AutoCloseable {
                 .join();
     }
 
-    private void retry(Consumer<TestBucketClient> request) throws InterruptedException {
+    private void retry(String name, Consumer<TestBucketClient> request)
+            throws InterruptedException {
         long startNs = System.nanoTime();
         while (!attempt(request)) {
             if (System.nanoTime() - startNs > TestServer.WAIT_MAX.toNanos()) {
-                throw new AssertionError("a request keeps failing: " + lastError);
+                throw new AssertionError(name + " keeps failing: " + lastError);
             }
             Thread.sleep(RETRY_MS);
         }
-        slowestNs.accumulateAndGet(System.nanoTime() - startNs, Math::max);
+        Duration took = Duration.ofNanos(System.nanoTime() - startNs);
+        slowestNs.accumulateAndGet(took.toNanos(), Math::max);
+        if (took.compareTo(SLOW) > 0) {
+            TestServer.report("%s took %d ms".formatted(name, took.toMillis()));
+        }
     }
 
     private boolean attempt(Consumer<TestBucketClient> request) throws InterruptedException {
@@ -298,6 +356,9 @@ public final class VerifiedLoad implements AutoCloseable {
                     throw new AssertionError(endpoint + ": " + e.getCause(), e.getCause());
                 }
                 lastError = endpoint + ": " + e.getCause();
+                if (errors.add(lastError.replaceAll("\\(Service.*|\\d+(?![.:\\d])", ""))) {
+                    TestServer.report(lastError);
+                }
                 return false;
             }
         }
