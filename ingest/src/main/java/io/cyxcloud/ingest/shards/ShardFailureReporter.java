@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Reports shards that a read found missing or corrupt to the event log. Each event is appended on
@@ -44,15 +45,21 @@ public final class ShardFailureReporter {
 
     public void missing(ShardId shard, NodeId node) {
         long nowMs = System.currentTimeMillis();
-        report(new ShardMissing(shard, node, reporter, nowMs));
+        report(new ShardMissing(shard, node, reporter, nowMs), Level.WARN);
+    }
+
+    /** Reports a shard that a write has left out, as every write may while a node is down. */
+    public void unwritten(ShardId shard, NodeId node) {
+        long nowMs = System.currentTimeMillis();
+        report(new ShardMissing(shard, node, reporter, nowMs), Level.DEBUG);
     }
 
     public void corrupt(ShardId shard, NodeId node, String detail) {
         long nowMs = System.currentTimeMillis();
-        report(new ShardCorrupt(shard, node, reporter, detail, nowMs));
+        report(new ShardCorrupt(shard, node, reporter, detail, nowMs), Level.WARN);
     }
 
-    private void report(ShardEvent event) {
+    private void report(ShardEvent event, Level level) {
         ShardCopy copy = new ShardCopy(event.shard(), event.node());
         if (reported.asMap().putIfAbsent(copy, true) != null) {
             return;
@@ -61,7 +68,7 @@ public final class ShardFailureReporter {
             reported.invalidate(copy);
             return;
         }
-        LOG.warn("{}", event);
+        LOG.atLevel(level).log("{}", event);
         var _ =
                 Thread.ofVirtual()
                         .name("report-" + event.shard())

@@ -380,6 +380,7 @@ final class ChunkPush {
             node = alternates.take(pushes, parts);
         }
         if (node == null) {
+            lost.add(push); // or the shard would count as available once its node is back
             liveCount--;
             checkLiveCount();
             checkDurable();

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects the shards that were lost in the middle of a chunk, and reports each one once, but not
- * before the chunk is durable. Thread-safe.
+ * Collects the shards of a chunk that no node has stored, and reports each one once, but not before
+ * the chunk is durable. Thread-safe.
  */
 final class LostShards {
     private final ShardFailureReporter reports;
@@ -17,7 +17,7 @@ final class LostShards {
         this.reports = reports;
     }
 
-    /** Records a loss. May append to the log. */
+    /** Records a loss. Does not block. */
     void add(ShardPush push) {
         synchronized (this) {
             if (lost.contains(push)) {
@@ -28,7 +28,7 @@ final class LostShards {
                 return;
             }
         }
-        reports.missing(push.shard, push.node.id());
+        reports.unwritten(push.shard, push.node.id());
     }
 
     /** Reports the losses so far. Later ones are reported when they are added. */
@@ -39,7 +39,7 @@ final class LostShards {
             missing = List.copyOf(lost);
         }
         for (ShardPush push : missing) {
-            reports.missing(push.shard, push.node.id());
+            reports.unwritten(push.shard, push.node.id());
         }
     }
 }

@@ -103,7 +103,7 @@ public final class TestServer implements AutoCloseable {
 
     /** Waits until the server prints that it accepts writes. */
     public void awaitReady() {
-        await().atMost(WAIT_MAX).until(() -> !isAlive() || output().contains("Ready"));
+        await().atMost(WAIT_MAX).until(() -> !isAlive() || output().contains("Ready in "));
         requireAlive();
     }
 

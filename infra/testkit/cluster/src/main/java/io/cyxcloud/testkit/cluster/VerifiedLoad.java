@@ -49,12 +49,12 @@ public final class VerifiedLoad implements AutoCloseable {
     /** The pauses keep the data small, and leave the cores to the servers. */
     private enum Workload {
         /** Stored in the log, and packed later. */
-        INLINE(3, 400, 6),
+        INLINE(3, 800, 6),
         /** Written as a pack. */
-        SMALL(1, 600, 3),
-        STREAMED(1, 1_500, 2),
-        MULTIPART(1, 15_000, 1),
-        READ(2, 400, 8);
+        SMALL(1, 1_500, 3),
+        STREAMED(1, 6_000, 1),
+        MULTIPART(1, 60_000, 1),
+        READ(2, 800, 8);
 
         private final int clientCount;
         private final long pauseMs;
@@ -79,7 +79,7 @@ public final class VerifiedLoad implements AutoCloseable {
         }
     }
 
-    private record Client(Workload workload, AtomicInteger doneCount, Semaphore hurry) {}
+    private record Client(Workload workload, AtomicInteger begunCount, AtomicInteger doneCount, Semaphore hurry) {}
 
     private final String bucket;
     private final Map<URI, TestBucketClient> connections = new ConcurrentHashMap<>();
@@ -101,7 +101,7 @@ public final class VerifiedLoad implements AutoCloseable {
         this.bucket = bucket;
         for (Workload workload : Workload.values()) {
             for (int i = 0; i < workload.clientCount; i++) {
-                Client client = new Client(workload, new AtomicInteger(), new Semaphore(0));
+                Client client = new Client(workload, new AtomicInteger(), new AtomicInteger(), new Semaphore(0));
                 Random random = new Random(seed + clients.size());
                 String prefix = workload + "-" + i + "/";
                 clients.add(client);
@@ -146,9 +146,9 @@ public final class VerifiedLoad implements AutoCloseable {
         int[] targets =
                 clients.stream()
                         .mapToInt(client ->
-                                client.doneCount().get() + 1 + client.workload().requestsPerRound)
+                                client.begunCount().get() + client.workload().requestsPerRound)
                         .toArray();
-        clients.forEach(client -> client.hurry().release(1 + client.workload().requestsPerRound));
+        clients.forEach(client -> client.hurry().release(client.workload().requestsPerRound));
         await().atMost(TestServer.WAIT_MAX)
                 .failFast(this::requireNoViolation)
                 .untilAsserted(() ->
@@ -261,7 +261,7 @@ public final class VerifiedLoad implements AutoCloseable {
 
     private void run(Client client, String prefix, Random random) throws InterruptedException {
         while (!stopped) {
-            String key = prefix + client.doneCount().get();
+            String key = prefix + client.begunCount().getAndIncrement();
             switch (client.workload()) {
                 case INLINE -> write(new Stored(key, random.nextInt(INLINE_BYTES_MAX)));
                 case SMALL ->
