@@ -492,6 +492,18 @@ class DataPathTest {
     }
 
     @Test
+    void shardsThatAWriteLeavesOutAreReported() throws IOException {
+        List<NodeId> down = cluster.randomNodes(2).stream().map(NodeInfo::id).toList();
+        down.forEach(node -> cluster.faults.put(node, Fault.DOWN));
+        write(body(100_000), 100_000);
+        await().atMost(Duration.ofSeconds(30)).until(() -> cluster.reports.size() >= 2);
+        assertThat(List.copyOf(cluster.reports))
+                .hasOnlyElementsOfType(ShardMissing.class)
+                .extracting(event -> event.node())
+                .containsExactlyInAnyOrderElementsOf(down);
+    }
+
+    @Test
     void writeFailsWithoutQuorum() throws IOException {
         cluster.randomNodes(4).forEach(node -> cluster.faults.put(node.id(), Fault.DOWN));
         byte[] body = body(2 * CHUNK);

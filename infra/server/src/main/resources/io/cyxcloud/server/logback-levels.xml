@@ -3,7 +3,8 @@
   <!-- Kafka clients log warnings for transient errors that they recover from automatically. -->
   <logger name="org.apache.kafka.clients" level="ERROR"/>
   <logger name="org.apache.kafka.streams" level="WARN"/>
-  <logger name="state.change.logger" level="ERROR"/>
+  <!-- Logs an error for each partition that a new replica creates. The log manager reports disk errors too. -->
+  <logger name="state.change.logger" level="OFF"/>
   <!-- Logs a stack trace for each request that arrives during an election. The sender retries. -->
   <logger name="kafka.server.ControllerApis" level="OFF"/>
   <!-- Inherits Kafka's own messages about each startup step. -->

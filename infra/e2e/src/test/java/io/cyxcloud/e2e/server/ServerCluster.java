@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.e2e.support.ConsoleClient;
+import io.cyxcloud.e2e.support.ShortLivedJvmFlags;
 import io.cyxcloud.testkit.Seeds;
 import io.cyxcloud.testkit.cluster.TestInstallation;
 import io.cyxcloud.testkit.cluster.TestServer;
@@ -36,6 +37,7 @@ final class ServerCluster implements AutoCloseable {
                             "ingest.packAfter=5s",
                             "ingest.packEvery=5s",
                             "placement.drainMin=5s",
+                            "repair.throttleFloorPercent=100",
                             "repair.reencodeAfter=2s",
                             "repair.reencodeKeepOld=2s",
                             "repair.reencodeBytesPerHour=1000GB")
@@ -122,9 +124,9 @@ final class ServerCluster implements AutoCloseable {
         return found(add(diskCount, List.of(), QUICK_START));
     }
 
-    /** Starts the first machine with limited memory, and with only the launcher's JVM flags. */
+    /** Starts the first machine with limited memory, and with fast kernels. */
     Machine found(int diskCount, MemoryLimit memory) throws IOException {
-        return found(add(diskCount, memory.wrapper(), List.of()));
+        return found(add(diskCount, memory.wrapper(), ShortLivedJvmFlags.FLAGS));
     }
 
     private Machine found(Machine first) throws IOException {

@@ -79,7 +79,11 @@ public final class VerifiedLoad implements AutoCloseable {
         }
     }
 
-    private record Client(Workload workload, AtomicInteger begunCount, AtomicInteger doneCount, Semaphore hurry) {}
+    private record Client(
+            Workload workload,
+            AtomicInteger begunCount,
+            AtomicInteger doneCount,
+            Semaphore hurry) {}
 
     private final String bucket;
     private final Map<URI, TestBucketClient> connections = new ConcurrentHashMap<>();
@@ -101,7 +105,12 @@ public final class VerifiedLoad implements AutoCloseable {
         this.bucket = bucket;
         for (Workload workload : Workload.values()) {
             for (int i = 0; i < workload.clientCount; i++) {
-                Client client = new Client(workload, new AtomicInteger(), new AtomicInteger(), new Semaphore(0));
+                Client client =
+                        new Client(
+                                workload,
+                                new AtomicInteger(),
+                                new AtomicInteger(),
+                                new Semaphore(0));
                 Random random = new Random(seed + clients.size());
                 String prefix = workload + "-" + i + "/";
                 clients.add(client);
