@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.RangeAssignor;
@@ -14,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Connection settings for the Kafka brokers.
  *
- * @param bootstrapServers comma-separated host:port pairs
+ * @param brokers returns comma-separated host:port pairs for each new client, without blocking
  * @param properties additional Kafka client properties, such as security settings
  * @param archive where readers of history find records that were truncated from Kafka; null if they
  *     read only Kafka
  */
 public record KafkaAccess(
-        String bootstrapServers, Map<String, String> properties, @Nullable LogArchive archive) {
+        Supplier<String> brokers, Map<String, String> properties, @Nullable LogArchive archive) {
     /** The group session timeout: how long a killed member keeps its partitions. */
     static final int SESSION_MS = 10_000;
 
@@ -51,14 +52,19 @@ public record KafkaAccess(
     }
 
     public KafkaAccess(String bootstrapServers, Map<String, String> properties) {
-        this(bootstrapServers, properties, null);
+        this(() -> bootstrapServers, properties, null);
+    }
+
+    /** Returns the brokers that a new client connects to first. */
+    public String bootstrapServers() {
+        return brokers.get();
     }
 
     /**
      * Returns the same settings with an archive, which the caller keeps open while they are used.
      */
     public KafkaAccess withArchive(LogArchive history) {
-        return new KafkaAccess(bootstrapServers, properties, history);
+        return new KafkaAccess(brokers, properties, history);
     }
 
     public static KafkaAccess of(String bootstrapServers) {
@@ -72,7 +78,7 @@ public record KafkaAccess(
     public KafkaAccess withShortTimeout() {
         Map<String, String> all = new HashMap<>(properties);
         all.putIfAbsent("request.timeout.ms", String.valueOf(SHORT_REQUEST_TIMEOUT.toMillis()));
-        return new KafkaAccess(bootstrapServers, all, archive);
+        return new KafkaAccess(brokers, all, archive);
     }
 
     /** Returns the client properties, with {@code overrides} taking precedence. */
@@ -80,7 +86,7 @@ public record KafkaAccess(
         Map<String, Object> all = new HashMap<>(DEFAULTS);
         all.put("enable.metrics.push", "false"); // saves a request and a timer per client
         all.putAll(properties);
-        all.put("bootstrap.servers", bootstrapServers);
+        all.put("bootstrap.servers", bootstrapServers());
         all.putAll(overrides);
         Properties out = new Properties();
         out.putAll(all);

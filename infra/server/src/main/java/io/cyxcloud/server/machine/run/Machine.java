@@ -6,6 +6,7 @@ import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.placement.selection.core.Protection;
 import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.broker.MovingBrokers;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.CloseableStack;
@@ -131,6 +132,8 @@ public final class Machine implements AutoCloseable {
             Resume.apply(files, report);
         }
         connectToPeers();
+        MovingBrokers.follow(
+                roster().shortId() + Roster.DOMAIN, () -> LogReplicas.bootstrapServers(roster()));
         CyxConfig shared = plan.shared().load();
         LogReplicas replicas = startLog(shared);
         LocalRoles process = parts.add(new LocalRoles("server", shared, startup, onFailure));
