@@ -116,7 +116,7 @@ public final class RecoverCommand implements Callable<Integer> {
                         .s3Port();
         ConfigLoader settings =
                 broker.settings().setIfAbsent("gateway.port", String.valueOf(s3Port));
-        MachineOptions options = new MachineOptions(settings, own, "", false, System.getenv());
+        MachineOptions options = new MachineOptions(settings, own, "", "", System.getenv());
         try (Machine machine = Machine.open(options, this::progress, this::progress)) {
             CyxConfig config = withKeyFile(machine.operatorConfig()).load();
             List<Path> shards = disks.stream().map(Disk::shards).toList();

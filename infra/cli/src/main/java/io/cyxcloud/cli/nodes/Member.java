@@ -101,7 +101,7 @@ record Member(Roster roster, MachineEntry machine, @Nullable DiskEntry disk) {
         long diskCount = joined.stream().mapToLong(one -> one.memberDisks().size()).sum();
         if (holdsLog() && (disk == null ? joined.size() : diskCount) == 2) {
             throw new OperatorException(
-                    "the log cannot continue without %s: restart the surviving server with --resume instead"
+                    "the log cannot continue without %1$s: restart the surviving server with --resume %1$s instead"
                             .formatted(name()));
         }
         long upCount = joined.stream().filter(one -> responding.contains(one.number())).count();

@@ -86,10 +86,11 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Option(
             names = "--resume",
+            paramLabel = "NAME",
             description =
-                    "Of two disks or two machines, declare the missing one lost for good and resume"
-                            + " service with this one.")
-    private boolean resume;
+                    "Of two disks or two machines, declare the named one (such as m1-d2 or m2) lost"
+                            + " for good, and resume service with the other.")
+    private String resume = "";
 
     @Mixin private ConfigOptions config = new ConfigOptions();
 

@@ -5,6 +5,7 @@ import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.placement.selection.core.StoredSchemes;
 import io.cyxcloud.server.erasure.core.PendingErasures;
 import io.cyxcloud.server.status.core.ClusterStatus;
+import io.cyxcloud.server.status.core.DiskAdvice;
 import io.cyxcloud.server.status.core.HealthVerdict;
 import io.cyxcloud.server.status.core.LogRedundancy;
 import io.cyxcloud.server.status.core.NodeStatus;
@@ -32,6 +33,8 @@ final class StatusReport {
         for (int i = 0; i < protection.size(); i++) {
             line(out, i == 0 ? "protection" : "", protection.get(i));
         }
+        DiskAdvice.soleDisk(status.map()).ifPresent(text -> line(out, "", text));
+        DiskAdvice.pulling(status).ifPresent(text -> line(out, "disks", text));
         RedundancySummary redundancy = status.redundancy();
         if (redundancy != null) {
             redundancy(out, redundancy);

@@ -59,7 +59,7 @@ class ServerGrowthIT {
             first.server().kill();
             cluster.withdraw(first);
             second.server().stop();
-            second.start("--resume");
+            second.start("--resume", "m1");
             cluster.admit(second);
             var _ = cluster.awaitRound("resumed without m1");
 

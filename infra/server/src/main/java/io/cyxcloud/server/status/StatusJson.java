@@ -11,6 +11,7 @@ import io.cyxcloud.placement.selection.core.Protection;
 import io.cyxcloud.placement.selection.core.StoredSchemes;
 import io.cyxcloud.server.erasure.core.PendingErasures;
 import io.cyxcloud.server.status.core.ClusterStatus;
+import io.cyxcloud.server.status.core.DiskAdvice;
 import io.cyxcloud.server.status.core.HealthVerdict;
 import io.cyxcloud.server.status.core.LogRedundancy;
 import io.cyxcloud.server.status.core.NodeStatus;
@@ -37,6 +38,8 @@ public final class StatusJson {
                 .put("usedBytes", status.usedBytes())
                 .put("totalBytes", status.capacityBytes());
         json.set("protection", protection(status.protection()));
+        DiskAdvice.pulling(status)
+                .ifPresent(_ -> json.put("safeToPullDisk", DiskAdvice.isSafe(status)));
         RedundancySummary redundancy = status.redundancy();
         if (redundancy == null) {
             json.putNull("redundancy");

@@ -7,8 +7,15 @@ public enum DiskState {
     DRAINING,
     /** Missing or broken, but still a member: it may return with its data. */
     FAILED,
-    /** Replaced or removed. This state is final. */
+    /** An empty disk took its place. It is no member, but becomes one again if it is mounted. */
+    REPLACED,
+    /** Removed by the operator. This state is final. */
     RETIRED;
+
+    /** Returns whether the disk counts for the scheme and has a port. */
+    public boolean isMember() {
+        return this != REPLACED && this != RETIRED;
+    }
 
     /** Returns whether the disk can be read and written. */
     public boolean isWorking() {

@@ -76,9 +76,9 @@ public record MachineEntry(
         return new DiskName(number, disk.number());
     }
 
-    /** Returns the disks that are not retired, including failed ones. */
+    /** Returns the disks that are neither replaced nor retired, including failed ones. */
     public List<DiskEntry> memberDisks() {
-        return disks.stream().filter(disk -> disk.state() != DiskState.RETIRED).toList();
+        return disks.stream().filter(disk -> disk.state().isMember()).toList();
     }
 
     /**

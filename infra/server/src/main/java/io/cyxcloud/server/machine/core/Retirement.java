@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage node whose disk is gone for good, but which the cluster map still counts on.
+ * A storage node whose disk is no longer a member, but which the cluster map still counts on.
  *
  * @param successor the node of the disk that was mounted in its place, if that has yet to join
  */
@@ -19,7 +19,7 @@ public record Retirement(NodeId node, @Nullable NodeId successor) {
         List<Retirement> pending = new ArrayList<>();
         for (MachineEntry machine : roster.machines()) {
             for (DiskEntry disk : machine.disks()) {
-                if (machine.state() == MachineState.REMOVED || disk.state() == DiskState.RETIRED) {
+                if (machine.state() == MachineState.REMOVED || !disk.state().isMember()) {
                     Retirement retirement =
                             new Retirement(
                                     machine.nameOf(disk).node(), successor(machine, disk, map));

@@ -5,6 +5,7 @@ import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.machine.core.DiskEntry;
 import io.cyxcloud.server.machine.core.DiskState;
 import io.cyxcloud.server.machine.core.MachineEntry;
+import io.cyxcloud.server.machine.core.PortBlock;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * thread makes all changes; any thread may read, report and listen.
  *
  * <p>A new disk is formatted in this order: lock, roster entry, shared files, label. After a crash
- * before the label, the directory is blank again and its number is retired.
+ * before the label, the directory is blank again and its number stays unused.
  */
 final class DiskMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
@@ -215,6 +216,15 @@ final class DiskMonitor {
         if (working().stream().anyMatch(disk -> disk.number() == label.number())) {
             return Optional.of("holds a copy of disk %s, and is not used".formatted(label.name()));
         }
+        PortBlock ports = roster.self().ports();
+        for (DiskEntry other : roster.self().memberDisks()) {
+            if (other.number() != label.number()
+                    && ports.node(other.number()) == ports.node(label.number())) {
+                return Optional.of(
+                        "holds the replaced disk %s, whose port %s has now. Remove that one first"
+                                .formatted(label.name(), roster.self().nameOf(other)));
+            }
+        }
         bay.lock();
         try {
             bay.requireWritable();
@@ -235,7 +245,7 @@ final class DiskMonitor {
         if (missing.isPresent()) {
             return Optional.of("is not used, because %s is not mounted".formatted(missing.get()));
         }
-        // Retirement is final, and several empty disks are more likely to be wrongly mounted.
+        // Several empty disks are more likely to be wrongly mounted than new.
         List<DiskEntry> absent =
                 roster.self().memberDisks().stream().filter(old -> find(old).isEmpty()).toList();
         if (absent.size() > 1
@@ -263,12 +273,12 @@ final class DiskMonitor {
         return Optional.empty();
     }
 
-    /** Retires the absent disks that were last seen at a path, and adds a new one there. */
+    /** Replaces the absent disks that were last seen at a path with a new one. */
     private MachineEntry withNewDisk(MachineEntry self, UUID id, Path path, Mount mount) {
         MachineEntry next = self;
         for (DiskEntry old : self.memberDisks()) {
             if (old.path().equals(path.toString()) && find(old).isEmpty()) {
-                next = next.withDisk(old.withState(DiskState.RETIRED));
+                next = next.withDisk(old.withState(DiskState.REPLACED));
             }
         }
         return next.withDisk(
@@ -311,7 +321,10 @@ final class DiskMonitor {
 
     private MachineEntry withStates(MachineEntry self) {
         MachineEntry next = self;
-        for (DiskEntry entry : self.memberDisks()) {
+        for (DiskEntry entry : self.disks()) {
+            if (!entry.state().isMember() && find(entry).isEmpty()) {
+                continue;
+            }
             next =
                     next.withDisk(
                             find(entry)

@@ -3,6 +3,7 @@ package io.cyxcloud.server.machine.log;
 import io.cyxcloud.server.broker.BrokerDirectory;
 import io.cyxcloud.server.broker.MetadataLog;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.DiskName;
 import io.cyxcloud.server.machine.core.DiskState;
 import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.disk.Disk;
@@ -93,6 +94,14 @@ public final class ForcedQuorum {
         }
         int highestEpoch = survivors.stream().mapToInt(Survivor::highestEpoch).max().orElseThrow();
         return new ForcedQuorum(best.disk(), highestEpoch + 1);
+    }
+
+    /** Returns the disks that vote, according to any replica on this machine. */
+    public static List<DiskName> voters(Roster roster, List<Disk> disks) throws IOException {
+        return read(roster, disks).stream()
+                .flatMap(one -> one.voters().stream())
+                .map(BrokerIds::disk)
+                .toList();
     }
 
     /** Changes the quorum, if that is needed. Call it once the roster is durable. */

@@ -131,7 +131,7 @@ public final class LogReplicas implements AutoCloseable {
             int diskCount = machines.stream().mapToInt(one -> one.memberDisks().size()).sum();
             return Optional.of(
                     machines.size() == 2 || diskCount == 2
-                            ? "the log needs both of its disks or machines (if one is lost for good, restart with --resume)"
+                            ? "the log needs both of its disks or machines (if one is lost for good, restart with --resume and its name)"
                             : "the log is waiting for a majority of its replicas to start");
         }
         if (all.stream().noneMatch(Replica::isServing)) {

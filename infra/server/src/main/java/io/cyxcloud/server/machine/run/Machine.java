@@ -25,6 +25,7 @@ import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.process.StartupWatch;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.server.status.LogRedundancyReader;
+import io.cyxcloud.server.status.core.DiskAdvice;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -78,6 +79,9 @@ public final class Machine implements AutoCloseable {
         CyxConfig config = options.settings().load();
         StartupBuckets.requireValid(config.server().buckets());
         var _ = ServerEnvironment.rootCredentials(options.environment());
+        if (!options.resume().isEmpty()) {
+            var _ = new Resume(options.resume()); // it may have taken a directory as its value
+        }
         if (config.gateway().port() == 0) {
             throw new OperatorException("--port: expected 1 to 65535");
         }
@@ -128,8 +132,8 @@ public final class Machine implements AutoCloseable {
     /** Starts everything, and returns once a PUT in the default storage class would succeed. */
     public void start() throws IOException, InterruptedException {
         Preload.start();
-        if (options.resume()) {
-            Resume.apply(files, report);
+        if (!options.resume().isEmpty()) {
+            new Resume(options.resume()).apply(files, report);
         }
         connectToPeers();
         MovingBrokers.follow(
@@ -232,6 +236,7 @@ public final class Machine implements AutoCloseable {
     public List<String> protection() throws IOException, InterruptedException {
         ClusterMap map = requireNonNull(context).cluster().map();
         List<String> lines = new ArrayList<>(Protection.of(map).lines());
+        DiskAdvice.soleDisk(map).ifPresent(lines::add);
         if (!files.isFounded() && map.nodes().size() > 1) {
             lines.add(
                     "Data from before a change of disks may have another scheme: see 'cyxcloud status'.");

@@ -111,7 +111,7 @@ record MachineFiles(
 
     private static MachineFiles create(MachineOptions options, CyxConfig config, DiskSet disks)
             throws IOException {
-        if (options.resume()) {
+        if (!options.resume().isEmpty()) {
             throw new OperatorException(
                     "--resume needs a disk of the cluster, but all directories are empty");
         }

@@ -9,14 +9,14 @@ import java.util.Map;
  * What the operator has given to {@code cyxcloud server}.
  *
  * @param joinToken a token, {@code @FILE}, or empty
- * @param resume whether to declare the missing disks and machines lost
+ * @param resume the machine or disk to declare lost, or empty
  * @param environment the process's environment variables
  */
 public record MachineOptions(
         ConfigLoader settings,
         List<Path> directories,
         String joinToken,
-        boolean resume,
+        String resume,
         Map<String, String> environment) {
     public MachineOptions {
         directories = List.copyOf(directories);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.machine.core.DiskEntry;
+import io.cyxcloud.server.machine.core.DiskState;
 import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.MachineIdentity;
 import io.cyxcloud.server.machine.core.PortBlock;
@@ -188,9 +189,32 @@ class DiskSetTest {
         machine.rounds(1);
         assertThat(machine.states()).containsExactly("d1 FAILED", "d2 ACTIVE");
         machine.rounds(1);
-        assertThat(machine.states()).containsExactly("d1 RETIRED", "d2 ACTIVE", "d3 ACTIVE");
+        assertThat(machine.states()).containsExactly("d1 REPLACED", "d2 ACTIVE", "d3 ACTIVE");
         assertThat(events).containsExactly("failed m1-d1", "added m1-d3");
         assertThat(old.log()).doesNotExist();
+    }
+
+    @Test
+    void disksThatWereReplacedBeforeTheirRepairCanReturn() throws Exception {
+        Started machine = start("a", "b", "c");
+        for (String name : List.of("a", "b")) {
+            Files.move(root.resolve(name), root.resolve(name + "-old"));
+            machine.rounds(3);
+        }
+        assertThat(machine.states())
+                .containsExactly(
+                        "d1 REPLACED", "d2 REPLACED", "d3 ACTIVE", "d4 ACTIVE", "d5 ACTIVE");
+
+        Started again = restart("a", "b", "c", "b-old");
+        assertThat(again.states())
+                .containsExactly("d1 REPLACED", "d2 ACTIVE", "d3 ACTIVE", "d4 ACTIVE", "d5 ACTIVE");
+
+        again.roster.updateSelf(
+                self -> self.withDisk(1, disk -> disk.withState(DiskState.RETIRED)));
+        assertThat(restart("a", "b", "c", "a-old").disks.problems())
+                .singleElement()
+                .asString()
+                .contains("retired disk m1-d1");
     }
 
     @Test
@@ -208,7 +232,7 @@ class DiskSetTest {
         Files.move(root.resolve("a-away"), root.resolve("a"));
         machine.rounds(4);
         assertThat(machine.states())
-                .containsExactly("d1 ACTIVE", "d2 RETIRED", "d3 ACTIVE", "d4 ACTIVE");
+                .containsExactly("d1 ACTIVE", "d2 REPLACED", "d3 ACTIVE", "d4 ACTIVE");
     }
 
     @Test

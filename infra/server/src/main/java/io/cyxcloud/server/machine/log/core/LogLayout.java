@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -33,6 +34,8 @@ public final class LogLayout {
 
     /** A failure or a drain does not take the log below this number of replicas. */
     private static final int REPLICAS_MIN = 2;
+
+    private static final Set<DiskState> STAYING = Set.of(DiskState.ACTIVE, DiskState.FAILED);
 
     private LogLayout() {}
 
@@ -80,10 +83,12 @@ public final class LogLayout {
      */
     public static Set<Integer> target(LogState log, Roster roster) {
         List<Integer> candidates =
-                log.brokers().keySet().stream()
-                        .filter(id -> log.isLive(id) || log.voters().contains(id))
-                        .filter(id -> !isUnwanted(log, roster, id))
-                        .toList();
+                new ArrayList<>(
+                        log.brokers().keySet().stream()
+                                .filter(id -> log.isLive(id) || log.voters().contains(id))
+                                .filter(id -> !isUnwanted(log, roster, id))
+                                .toList());
+        secondMachine(log, roster, candidates).ifPresent(candidates::add);
         Set<Integer> chosen = new TreeSet<>();
         Comparator<Integer> preference =
                 Comparator.comparingLong((Integer id) -> countOnMachine(chosen, id))
@@ -108,6 +113,27 @@ public final class LogLayout {
                         .limit(missingCount)
                         .toList());
         return chosen.isEmpty() ? log.voters() : chosen;
+    }
+
+    /**
+     * Returns a voter that must stay until it has a successor, because the log would otherwise
+     * acknowledge records that are on one machine only.
+     */
+    private static Optional<Integer> secondMachine(
+            LogState log, Roster roster, List<Integer> wanted) {
+        return log.voters().stream()
+                .filter(id -> machineCount(wanted) == 1 && log.brokers().containsKey(id))
+                .filter(id -> BrokerIds.machine(id) != BrokerIds.machine(wanted.getFirst()))
+                .filter(id -> state(roster, id) != DiskState.RETIRED)
+                .filter(id ->
+                        roster.machine(BrokerIds.machine(id))
+                                .filter(entry -> diskCount(entry, STAYING) > 0)
+                                .isPresent())
+                .min(Comparator.naturalOrder());
+    }
+
+    static long machineCount(Collection<Integer> ids) {
+        return ids.stream().map(BrokerIds::machine).distinct().count();
     }
 
     /** Returns whether a broker should be replaced without waiting for it. */
@@ -142,10 +168,7 @@ public final class LogLayout {
 
     private static int floor(Roster roster) {
         long staying =
-                roster.machines().stream()
-                        .mapToLong(entry ->
-                                diskCount(entry, Set.of(DiskState.ACTIVE, DiskState.FAILED)))
-                        .sum();
+                roster.machines().stream().mapToLong(entry -> diskCount(entry, STAYING)).sum();
         return Math.clamp(staying, 1, REPLICAS_MIN);
     }
 

@@ -27,7 +27,10 @@ public final class LogPlanner {
         }
         List<LogStep> steps = new ArrayList<>();
         log.topics().forEach(topic -> steps.addAll(plan(topic, log, target)));
-        planVoters(log, target).ifPresent(steps::add);
+        // A voter may be the only survivor, so no write may have been acknowledged without it.
+        if (steps.stream().noneMatch(LogStep.SetMinInSync.class::isInstance)) {
+            planVoters(log, target).ifPresent(steps::add);
+        }
         new TreeSet<>(log.brokers().keySet())
                 .stream()
                         .filter(id -> !log.isLive(id) && !target.contains(id) && !log.isInUse(id))
@@ -74,6 +77,7 @@ public final class LogPlanner {
 
     /**
      * Lost replicas are dropped first, so that writes do not wait until a new one has caught up.
+     * They do wait if they would otherwise reach only one of two machines.
      */
     private static Set<Integer> next(Partition partition, LogState log, Set<Integer> target) {
         Set<Integer> kept =
@@ -83,7 +87,9 @@ public final class LogPlanner {
         boolean dropsFirst =
                 !kept.isEmpty()
                         && kept.size() < partition.original().size()
-                        && partition.inSync().containsAll(kept);
+                        && partition.inSync().containsAll(kept)
+                        && LogLayout.machineCount(kept)
+                                >= Math.min(2, LogLayout.machineCount(target));
         return dropsFirst ? kept : target;
     }
 

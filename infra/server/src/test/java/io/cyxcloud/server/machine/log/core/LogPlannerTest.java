@@ -50,7 +50,9 @@ class LogPlannerTest {
                     case 2 -> {
                         model.setState(disk, DiskState.FAILED);
                         advance(model);
-                        model.setState(disk, DiskState.RETIRED);
+                        model.setState(
+                                disk,
+                                random.nextBoolean() ? DiskState.REPLACED : DiskState.RETIRED);
                         model.addDisk(disk.machine());
                     }
                     case 3 -> model.setState(disk, DiskState.DRAINING);
@@ -104,6 +106,32 @@ class LogPlannerTest {
 
         setState(model, 2, MachineState.REMOVED);
         assertSettles(model);
+    }
+
+    @Test
+    void noWriteStaysOnOneOfTwoMachinesWhileTheOtherReplacesItsReplica() {
+        for (int run = 0; run < RUNS; run++) {
+            LogModel model = new LogModel(random);
+            model.addDisk(1);
+            model.addDisk(model.addMachine());
+            model.settle();
+
+            model.setState(new DiskName(2, 1), DiskState.FAILED);
+            for (int round = 0; round < 30; round++) {
+                model.advance(0.5);
+                LogState log = model.state();
+                assertThat(
+                                !model.acceptsWrites()
+                                        || log.partitions()
+                                                .allMatch(one ->
+                                                        LogLayout.machineCount(one.inSync()) == 2))
+                        .as("%s", log)
+                        .isTrue();
+            }
+
+            assertSettles(model);
+            assertThat(model.acceptsWrites()).isTrue();
+        }
     }
 
     @Test

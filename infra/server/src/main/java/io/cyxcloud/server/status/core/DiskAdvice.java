@@ -1,0 +1,96 @@
+package io.cyxcloud.server.status.core;
+
+import io.cyxcloud.events.value.AdminState;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.placement.selection.core.Protection;
+import io.cyxcloud.placement.selection.core.StandardClass;
+import io.cyxcloud.server.machine.core.DiskName;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Advises the operator of a cluster of servers on pulling a disk. All methods are pure. */
+public final class DiskAdvice {
+    /** The time within which chunk partitions normally learn of a removed node. */
+    private static final long BROADCAST_MS = 5_000;
+
+    private static final int LOG_REPLICAS_MIN = 3;
+
+    private DiskAdvice() {}
+
+    /** Returns whether any one disk may be pulled now, as a sentence; empty for separate roles. */
+    public static Optional<String> pulling(ClusterStatus status) {
+        if (!isOfServers(status.map())) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                obstacle(status.map(), status.redundancy(), status.logReplicas(), status.atMs())
+                        .map(reason -> "Do not pull a working disk now: " + reason + ".")
+                        .orElse("It is safe to replace one disk now."));
+    }
+
+    /** Returns whether any one disk may be pulled now. */
+    public static boolean isSafe(ClusterStatus status) {
+        return obstacle(status.map(), status.redundancy(), status.logReplicas(), status.atMs())
+                .isEmpty();
+    }
+
+    /** Returns why the loss of one more disk could lose data or the log's quorum. */
+    static Optional<String> obstacle(
+            ClusterMap map,
+            @Nullable RedundancySummary chunks,
+            @Nullable LogRedundancy log,
+            long nowMs) {
+        if (chunks == null || log == null) {
+            return Optional.of("the redundancy is unknown");
+        }
+        for (NodeInfo node : map.nodes()) {
+            if (node.health() == NodeHealth.FAILED || node.health() == NodeHealth.SUSPECTED) {
+                return Optional.of(node.id() + " is down");
+            }
+            AdminState state = node.adminState();
+            if (node.health() == NodeHealth.OFFLINE
+                    && state != null
+                    && state.atMs() + BROADCAST_MS > nowMs - chunks.ageMs()) {
+                return Optional.of("the shards have not been counted since " + node.id() + " left");
+            }
+        }
+        if (chunks.degradedCount() + chunks.lostCount() > 0) {
+            return Optional.of("repair has not finished");
+        }
+        if (chunks.all().stream().anyMatch(one -> !one.settling() && one.lossesSurvived() < 1)) {
+            return Optional.of("some data has no redundancy");
+        }
+        long voterCount =
+                log.replicas().stream().filter(one -> one.voter() && log.isInSync(one)).count();
+        return Math.min(voterCount, log.inSyncCount()) < LOG_REPLICAS_MIN
+                ? Optional.of("the log has fewer than three replicas in sync")
+                : Optional.empty();
+    }
+
+    /** Qualifies {@link Protection}'s claim on writes if one of two machines has a single disk. */
+    public static Optional<String> soleDisk(ClusterMap map) {
+        List<NodeInfo> members = StandardClass.members(map);
+        Map<String, List<NodeInfo>> byHost =
+                members.stream().collect(Collectors.groupingBy(node -> node.location().host()));
+        if (!isOfServers(map) || byHost.size() != 2 || members.size() == 2) {
+            return Optional.empty();
+        }
+        return byHost.entrySet().stream()
+                .filter(host -> host.getValue().size() == 1)
+                .findFirst()
+                .map(host ->
+                        "Exception: losing %s, the only disk of %s, loses nothing but stops writes until 'server --resume %2$s'."
+                                .formatted(host.getValue().getFirst().id(), host.getKey()));
+    }
+
+    private static boolean isOfServers(ClusterMap map) {
+        return !map.nodes().isEmpty()
+                && map.nodes().stream()
+                        .allMatch(node -> DiskName.parse(node.id().value()).isPresent());
+    }
+}

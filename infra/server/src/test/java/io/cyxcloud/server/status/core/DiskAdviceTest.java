@@ -1,0 +1,76 @@
+package io.cyxcloud.server.status.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.query.ChunkCoding;
+import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.events.value.AdminState;
+import io.cyxcloud.events.value.AdminStateKind;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.RedundancyScheme;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class DiskAdviceTest {
+    private static final long NOW_MS = 100_000;
+
+    @Test
+    void theNextDiskWaitsForTheCountTheRepairAndTheLog() {
+        assertThat(obstacle(0, 2, 3, 3)).isEmpty();
+        assertThat(obstacle(90_000, 2, 3, 3))
+                .contains("the shards have not been counted since m1-d1 left");
+        assertThat(obstacle(0, 2, 2, 3)).contains("repair has not finished");
+        assertThat(obstacle(0, 0, 1, 3)).contains("some data has no redundancy");
+        assertThat(obstacle(0, 2, 3, 2)).contains("the log has fewer than three replicas in sync");
+    }
+
+    @Test
+    void namesTheOnlyDiskOfOneOfTwoMachines() {
+        assertThat(DiskAdvice.soleDisk(map("m1-d1", "m1-d2", "m2-d1")).orElseThrow())
+                .contains("losing m2-d1", "--resume m2");
+        assertThat(DiskAdvice.soleDisk(map("m1-d1", "m1-d2", "m2-d1", "m2-d2"))).isEmpty();
+        assertThat(DiskAdvice.soleDisk(map("m1-d1", "m2-d1", "m3-d1"))).isEmpty();
+    }
+
+    private static Optional<String> obstacle(
+            long countAgeMs, int parityShards, int availableCount, int replicaCount) {
+        AdminState removed = new AdminState(AdminStateKind.REMOVED, 1, NOW_MS - 60_000, 0);
+        var map = new ClusterMap(1, List.of(node("m1-d1", NodeHealth.OFFLINE, removed)));
+        var coding =
+                new ChunkCoding(
+                        "STANDARD", RedundancyScheme.reedSolomon(1, parityShards), List.of());
+        var count = new ChunkCount(coding, availableCount, availableCount - 1, false, 1, 1);
+        Set<Integer> ids = IntStream.range(0, replicaCount).boxed().collect(Collectors.toSet());
+        var log =
+                new LogRedundancy(
+                        ids.stream()
+                                .map(id ->
+                                        new LogRedundancy.Replica(id, "r" + id, "m1", true, true))
+                                .toList(),
+                        List.of(new LogRedundancy.Partition(ids, ids, 2)));
+        return DiskAdvice.obstacle(
+                map, RedundancySummary.of(List.of(count), countAgeMs), log, NOW_MS);
+    }
+
+    private static ClusterMap map(String... disks) {
+        return new ClusterMap(
+                1, Stream.of(disks).map(disk -> node(disk, NodeHealth.HEALTHY, null)).toList());
+    }
+
+    private static NodeInfo node(String disk, NodeHealth health, @Nullable AdminState state) {
+        var location = new NodeLocation("dc1", "r1", disk.substring(0, 2), "");
+        return new NodeInfo(
+                new NodeId(disk), location, new NodeEndpoint("host", 1), 1, health, state);
+    }
+}
