@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.server.broker.BrokerDirectory;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.machine.core.DiskState;
 import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.MachineState;
 import io.cyxcloud.server.machine.core.PortBlock;
@@ -46,6 +48,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.IntegerSerializer;
@@ -88,6 +91,8 @@ class LogReplicasIT {
         Thread writer = Thread.ofPlatform().daemon().start(this::write);
         awaitLog("one disk", "1 of 1 replica in sync on m1-d1; no redundancy");
 
+        changeAddress(1, "::ffff:127.0.0.1"); // another notation, so it stays reachable
+
         roster.set(roster.get().withMachine(entry(2)));
         start(2, false, "b");
         awaitLog(
@@ -118,9 +123,20 @@ class LogReplicasIT {
         for (Disk disk : disks) { // as after a power cut
             Files.deleteIfExists(disk.log().resolve(".kafka_cleanshutdown"));
         }
-        start(2, false, "c", "d");
+        Path rolledBack = directory.resolve("e/log/m2-d4");
+        Files.writeString(rolledBack.resolve("stamp"), "0");
+        start(2, false, "c", "d", "e");
+        await().atMost(WAIT_MAX)
+                .ignoreExceptions()
+                .until(() -> new BrokerDirectory(rolledBack).nodeId().orElseThrow() == 200_041);
+        step("restarted without a replica that was rolled back");
+
+        // Its old id is dropped only after 30 s, but at once if the disk is removed.
+        requireNonNull(machines.get(2))
+                .roster()
+                .updateSelf(self -> self.withDisk(4, one -> one.withState(DiskState.RETIRED)));
         awaitLog(
-                "restarted without a disk",
+                "a removed disk",
                 "2 of 2 replicas in sync on m2-d2, m2-d3; losing one replica loses nothing, but"
                         + " stops writes");
 
@@ -179,6 +195,21 @@ class LogReplicasIT {
             var _ = link.createTopics();
             transactions.initTransactions();
         }
+    }
+
+    private void changeAddress(int number, String address) throws Exception {
+        requireNonNull(machines.get(number)).roster().updateSelf(self -> self.withAddress(address));
+        var external = BrokerLink.access(kafka()).with(Map.of());
+        external.put("bootstrap.servers", LogReplicas.externalServers(roster.get()));
+        try (Admin admin = Admin.create(external)) {
+            await().atMost(WAIT_MAX)
+                    .ignoreExceptions()
+                    .untilAsserted(() ->
+                            assertThat(admin.describeCluster().nodes().get())
+                                    .extracting(Node::host)
+                                    .containsExactly(address));
+        }
+        step("another address");
     }
 
     /** Keeps a replica from creating a partition, which makes Kafka try to halt this JVM. */

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *       Kafka Streams are fixed at startup, and cannot follow a cluster that grows or shrinks.
  *   <li>A broker that returns with its directory has shut down cleanly. Kafka assumes otherwise
  *       that it has lost records and may not lead, but ours sync every batch. After a power cut
- *       that also destroys one disk, some partitions would wait for that disk for ever.
+ *       that also destroys one disk, some partitions would wait for that disk for ever. A directory
+ *       that was rolled back does not get this far (D277).
  * </ul>
  */
 final class ControllerPolicy implements InvocationHandler {

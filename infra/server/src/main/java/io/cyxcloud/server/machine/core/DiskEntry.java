@@ -13,6 +13,7 @@ import java.util.UUID;
  * @param path the absolute path at which the disk was last seen
  * @param mountPoint where its file system was mounted at that time
  * @param logSlot the {@link PortBlock} slot of its log replica, or {@link #NO_LOG_SLOT}
+ * @param logStamp a counter that its log replica has stored; a lower one there reveals a rollback
  */
 public record DiskEntry(
         int number,
@@ -21,8 +22,21 @@ public record DiskEntry(
         String fileSystem,
         String path,
         String mountPoint,
-        int logSlot) {
+        int logSlot,
+        long logStamp) {
     public static final int NO_LOG_SLOT = -1;
+
+    /** Creates the entry of a new disk. */
+    public DiskEntry(
+            int number,
+            UUID id,
+            DiskState state,
+            String fileSystem,
+            String path,
+            String mountPoint,
+            int logSlot) {
+        this(number, id, state, fileSystem, path, mountPoint, logSlot, 0);
+    }
 
     public DiskEntry {
         requireNonNull(id, "id");
@@ -40,14 +54,28 @@ public record DiskEntry(
     public DiskEntry withState(DiskState next) {
         return state == DiskState.RETIRED
                 ? this
-                : new DiskEntry(number, id, next, fileSystem, path, mountPoint, logSlot);
+                : new DiskEntry(number, id, next, fileSystem, path, mountPoint, logSlot, logStamp);
     }
 
     public DiskEntry withLogSlot(int slot) {
-        return new DiskEntry(number, id, state, fileSystem, path, mountPoint, slot);
+        return new DiskEntry(number, id, state, fileSystem, path, mountPoint, slot, logStamp);
+    }
+
+    /** Returns the entry with a higher stamp. A lower one has no effect. */
+    public DiskEntry withLogStamp(long stamp) {
+        return new DiskEntry(
+                number,
+                id,
+                state,
+                fileSystem,
+                path,
+                mountPoint,
+                logSlot,
+                Math.max(logStamp, stamp));
     }
 
     public DiskEntry withLocation(String newFileSystem, String newPath, String newMountPoint) {
-        return new DiskEntry(number, id, state, newFileSystem, newPath, newMountPoint, logSlot);
+        return new DiskEntry(
+                number, id, state, newFileSystem, newPath, newMountPoint, logSlot, logStamp);
     }
 }

@@ -136,7 +136,7 @@ public record MachineEntry(
 
     /**
      * Combines two copies of one machine's entry. The result has every disk of both, and keeps
-     * removals and retirements.
+     * removals, retirements and the highest log stamps.
      *
      * @throws IllegalArgumentException if they describe different machines
      */
@@ -156,9 +156,10 @@ public record MachineEntry(
                     disk.number(),
                     disk,
                     (kept, old) ->
-                            old.state() == DiskState.RETIRED
-                                    ? kept.withState(DiskState.RETIRED)
-                                    : kept);
+                            (old.state() == DiskState.RETIRED
+                                            ? kept.withState(DiskState.RETIRED)
+                                            : kept)
+                                    .withLogStamp(old.logStamp()));
         }
         return new MachineEntry(
                 number,

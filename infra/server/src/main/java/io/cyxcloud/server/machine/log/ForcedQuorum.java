@@ -68,8 +68,9 @@ public final class ForcedQuorum {
                         .filter(one -> one.voters().contains(one.id()))
                         .filter(one -> latestVoters.contains(one.id()))
                         .max(byProgress)
-                        .orElseThrow(
-                                () -> refuse("no disk here has a complete replica of the log"));
+                        .orElseThrow(() ->
+                                refuse(
+                                        "no disk here has a complete and current replica of the log"));
         Set<Integer> voters = best.voters();
         List<Integer> present = survivors.stream().map(Survivor::id).toList();
         List<Integer> elsewhere =
@@ -119,7 +120,9 @@ public final class ForcedQuorum {
         for (Disk disk : disks) {
             BrokerDirectory directory = new BrokerDirectory(disk.log());
             int id = directory.nodeId().orElse(-1);
-            if (id >= 0 && LogLayout.state(roster, id) != DiskState.RETIRED) {
+            if (id >= 0
+                    && LogLayout.state(roster, id) != DiskState.RETIRED
+                    && LogStamps.read(disk) >= LogStamps.recorded(roster, disk)) {
                 try (MetadataLog log = new MetadataLog(directory)) {
                     survivors.add(
                             new Survivor(

@@ -93,9 +93,22 @@ final class LocalReplicas {
             } else if (!working.contains(replica.disk())
                     || slot(machine, number) != replica.slot()) {
                 replica.stop();
+            } else if (replica.isRolledBack()) {
+                replica.failed("another machine knows a later state of it");
             } else if (replica.server().filter(ReplicaServer::isUnregistered).isPresent()) {
                 replica.failed("it was away for too long and has to register again");
             }
+        }
+        // Kafka cannot change an advertised address while it runs. One replica restarts at a time.
+        if (all().stream().allMatch(Replica::isServing)
+                && working.stream()
+                        .allMatch(disk ->
+                                slot(machine, disk.number()) == DiskEntry.NO_LOG_SLOT
+                                        || replicas.containsKey(disk.number()))) {
+            all().stream()
+                    .filter(one -> !one.setting().external().host().equals(machine.address()))
+                    .findFirst()
+                    .ifPresent(Replica::stop);
         }
         boolean waiting = false;
         for (Disk disk : working) {

@@ -18,6 +18,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
@@ -62,6 +63,14 @@ final class LogAdmin implements AutoCloseable {
                 admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true));
         return new Members(
                 cluster.clusterId().get(), cluster.nodes().get().stream().map(Node::id).toList());
+    }
+
+    boolean hasAllLeaders() throws ExecutionException, InterruptedException {
+        Set<String> names =
+                admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+        return admin.describeTopics(names).allTopicNames().get().values().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .allMatch(partition -> partition.leader() != null && !partition.leader().isEmpty());
     }
 
     /**

@@ -103,5 +103,6 @@ final class LogDirectories {
                         new ReplicaSetting.Address(
                                 roster.current().host(self.number()),
                                 self.ports().logController(slot)));
+        LogStamps.write(disk, LogStamps.recorded(roster.current(), disk));
     }
 }

@@ -2,8 +2,8 @@ package io.cyxcloud.server.machine.log;
 
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.server.broker.ReplicaServer;
-import io.cyxcloud.server.broker.ReplicaSetting;
 import io.cyxcloud.server.broker.ReplicaSetting.Address;
+import io.cyxcloud.server.broker.ReplicaSetting;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.MachineState;
@@ -19,12 +19,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +34,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs this machine's log replicas. While one of them is the active controller, it also moves the
  * cluster's votes and partitions to where they belong. One thread does both, after a change of the
- * roster, the disks or Kafka's metadata, and sleeps otherwise. Thread-safe.
+ * roster, the disks or Kafka's metadata. Otherwise it wakes only for {@link LogStamps}.
+ * Thread-safe.
  */
 public final class LogReplicas implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogReplicas.class);
@@ -46,7 +49,6 @@ public final class LogReplicas implements AutoCloseable {
     /** How often the time that a broker has been down is compared with the limits. */
     private static final long DOWN_CHECK_MS = 5_000;
 
-    private static final long NO_TIMER = Long.MAX_VALUE;
     private static final Duration STOP_MAX = Duration.ofSeconds(6);
 
     private final CyxConfig config;
@@ -57,11 +59,14 @@ public final class LogReplicas implements AutoCloseable {
     private final LocalReplicas replicas = new LocalReplicas(this::newReplica);
     private final LogStateReader states = new LogStateReader();
     private final LogReconciler reconciler = new LogReconciler(this::newAdmin);
+    private final LogStamps stamps;
     private final Semaphore changes = new Semaphore(0);
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread =
             Thread.ofPlatform().daemon().name("log-replicas").unstarted(this::run);
     private volatile Optional<LogState> latest = Optional.empty();
+    private Thread stamper = Thread.ofVirtual().unstarted(() -> {});
+    private long stampedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
 
     private LogReplicas(
             CyxConfig config, TlsFiles tls, DiskSet disks, RosterStore roster, String bindAddress) {
@@ -70,6 +75,7 @@ public final class LogReplicas implements AutoCloseable {
         this.disks = disks;
         this.roster = roster;
         this.bindAddress = bindAddress;
+        this.stamps = new LogStamps(disks, roster);
     }
 
     /**
@@ -143,14 +149,18 @@ public final class LogReplicas implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** Stops the replicas cleanly. It waits about 20 s at most for a disk that hangs. */
+    /** Stops the replicas cleanly. It waits about 30 s at most for a disk that hangs. */
     @Override
     public void close() {
         closed.countDown();
         changes.release();
         try {
             var _ = thread.join(STOP_MAX);
+            Map<Disk, LongConsumer> serving = serving();
             replicas.stopAll();
+            if (!serving.isEmpty()) {
+                var _ = stamp(serving).join(STOP_MAX);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             replicas.all().forEach(Replica::stop);
@@ -183,6 +193,13 @@ public final class LogReplicas implements AutoCloseable {
         Optional<LogState> log = source.map(server -> states.read(image, server::isVoter, nowMs));
         latest = log;
         boolean waiting = updateReplicas(log, nowMs);
+        if (nowMs - stampedMs >= LogStamps.PERIOD_MS) {
+            stampedMs = nowMs;
+            Map<Disk, LongConsumer> serving = serving();
+            if (!serving.isEmpty()) {
+                var _ = stamp(serving);
+            }
+        }
         if (log.isEmpty() || !source.get().isActiveController()) {
             reconciler.close();
         } else if (reconciler.advance(log.get(), image.cluster(), roster.current())) {
@@ -194,7 +211,32 @@ public final class LogReplicas implements AutoCloseable {
                 log.stream()
                         .flatMap(state -> state.brokers().values().stream())
                         .anyMatch(broker -> !broker.live());
-        return waiting ? RETRY_MS : anyDown ? DOWN_CHECK_MS : NO_TIMER;
+        return waiting
+                ? RETRY_MS
+                : anyDown ? DOWN_CHECK_MS : stampedMs + LogStamps.PERIOD_MS - nowMs;
+    }
+
+    private Map<Disk, LongConsumer> serving() {
+        Map<Disk, LongConsumer> serving = new HashMap<>();
+        replicas.all().stream()
+                .filter(Replica::isServing)
+                .forEach(one -> serving.put(one.disk(), one::stamped));
+        return serving;
+    }
+
+    /** Stamps on another thread, one run at a time, because a disk may hang. */
+    private synchronized Thread stamp(Map<Disk, LongConsumer> serving) {
+        if (!stamper.isAlive()) {
+            stamper =
+                    Thread.startVirtualThread(() -> {
+                        try {
+                            stamps.advance(serving);
+                        } catch (IOException | RuntimeException e) {
+                            LOG.warn("failed to stamp the log replicas: {}", e.toString());
+                        }
+                    });
+        }
+        return stamper;
     }
 
     private Optional<ReplicaServer> mostRecent() {
@@ -260,7 +302,13 @@ public final class LogReplicas implements AutoCloseable {
                         tls,
                         removedNames(),
                         config.broker().segmentSize());
-        return new Replica(disk, slot, setting, this::newAdmin, changes::release);
+        return new Replica(
+                disk,
+                slot,
+                setting,
+                this::newAdmin,
+                () -> LogStamps.recorded(roster.current(), disk),
+                changes::release);
     }
 
     /** A machine that was declared lost may still run, even with a quorum of its own (D240). */

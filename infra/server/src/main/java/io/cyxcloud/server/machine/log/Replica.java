@@ -14,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +39,7 @@ final class Replica implements ReplicaServer.Owner {
     private final int slot;
     private final ReplicaSetting setting;
     private final Supplier<LogAdmin> admins;
+    private final LongSupplier recordedStamp;
     private final Runnable onChange;
     private final Thread starter;
     private final CountDownLatch stopRequested = new CountDownLatch(1);
@@ -46,6 +48,7 @@ final class Replica implements ReplicaServer.Owner {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
     private volatile @Nullable ReplicaServer server;
+    private volatile long stamp = Long.MAX_VALUE;
     private volatile boolean started;
     private volatile boolean portsFree;
 
@@ -54,11 +57,13 @@ final class Replica implements ReplicaServer.Owner {
             int slot,
             ReplicaSetting setting,
             Supplier<LogAdmin> admins,
+            LongSupplier recordedStamp,
             Runnable onChange) {
         this.disk = disk;
         this.slot = slot;
         this.setting = setting;
         this.admins = admins;
+        this.recordedStamp = recordedStamp;
         this.onChange = onChange;
         this.starter = thread("start").unstarted(this::run);
     }
@@ -92,6 +97,16 @@ final class Replica implements ReplicaServer.Owner {
 
     boolean isServing() {
         return started && !isStopping();
+    }
+
+    /** Records the {@linkplain LogStamps stamp} that the directory has now. */
+    void stamped(long stored) {
+        stamp = stored;
+    }
+
+    /** Returns whether a roster that arrived after the start has revealed a rollback. */
+    boolean isRolledBack() {
+        return recordedStamp.getAsLong() > stamp;
     }
 
     boolean isStopping() {
@@ -162,9 +177,16 @@ final class Replica implements ReplicaServer.Owner {
         try {
             BrokerDirectory directory = new BrokerDirectory(disk.log());
             if (directory.nodeId().isEmpty()) {
-                join(directory);
+                join(directory, false);
+            } else if (LogStamps.read(disk) < recordedStamp.getAsLong()) {
+                LOG.error(
+                        "the log replica on {} was rolled back and is not used. It is copied again"
+                                + " once the other replicas serve the log",
+                        disk);
+                join(directory, true);
             }
             if (!isStopping()) {
+                stamp = LogStamps.read(disk);
                 ReplicaServer opened = ReplicaServer.open(setting, this);
                 server = opened;
                 opened.start();
@@ -179,9 +201,13 @@ final class Replica implements ReplicaServer.Owner {
     }
 
     /** Formats the directory once the running log has confirmed that the id is unused. */
-    private void join(BrokerDirectory directory) throws IOException, InterruptedException {
+    private void join(BrokerDirectory directory, boolean discards)
+            throws IOException, InterruptedException {
         do {
             try (LogAdmin admin = admins.get()) {
+                if (discards && !admin.hasAllLeaders()) {
+                    continue; // old records are better than none
+                }
                 LogAdmin.Members members = admin.members();
                 int id =
                         BrokerIds.unused(disk.name(), members.brokerIds())
@@ -189,7 +215,9 @@ final class Replica implements ReplicaServer.Owner {
                                         () -> new IOException("all of its broker ids are in use"));
                 if (!isStopping()) {
                     LogDirectories.requirePresent(disk);
+                    directory.delete();
                     directory.formatObserver(members.clusterId(), id);
+                    LogStamps.write(disk, recordedStamp.getAsLong());
                 }
                 return;
             } catch (ExecutionException e) {
