@@ -2,8 +2,8 @@ package io.cyxcloud.server.machine.log;
 
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.server.broker.ReplicaServer;
-import io.cyxcloud.server.broker.ReplicaSetting.Address;
 import io.cyxcloud.server.broker.ReplicaSetting;
+import io.cyxcloud.server.broker.ReplicaSetting.Address;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.MachineState;
