@@ -51,7 +51,7 @@ final class SpaceRun {
     private static final int SETTLE_INTERVALS_MAX = 120;
     private static final double STABLE_SHARE = 0.002;
 
-    /** Only delays differ from the defaults. The archive is kept for ever. */
+    /** Both phases shorten delays, and each sets its own log retention. The archive is kept. */
     private static final Map<String, String> SETTINGS =
             Map.of(
                     "ingest.packAfter", "5s",
@@ -181,6 +181,9 @@ final class SpaceRun {
                     Math.abs(now.minus(before).totalBytes()) > STABLE_SHARE * before.totalBytes();
             stableCount = stalled || changed ? 0 : stableCount + 1;
             report.accept(now.row("settling, MB"));
+        }
+        if (stableCount < STABLE_INTERVALS) {
+            report.accept("warning: disk use was still changing; reporting the last sample");
         }
         return now;
     }

@@ -72,9 +72,11 @@ public final class BoundedRocksDb {
     static Options options(long budgetBytes) {
         Budget budget = BUDGETS.computeIfAbsent(budgetBytes, Budget::of);
         Options options = new Options();
-        // Universal compaction without compression costs the least CPU time per write.
+        // Universal compaction without compression costs the least CPU time per write. The oldest
+        // run holds most rows and is rarely rewritten, so compressing it is cheap.
         options.setCompactionStyle(CompactionStyle.UNIVERSAL);
         options.setCompressionType(CompressionType.NO_COMPRESSION);
+        options.setBottommostCompressionType(CompressionType.LZ4_COMPRESSION);
         options.setIncreaseParallelism(Math.max(2, Runtime.getRuntime().availableProcessors()));
         options.setInfoLogLevel(InfoLogLevel.ERROR_LEVEL);
         options.setStatsDumpPeriodSec(0);
