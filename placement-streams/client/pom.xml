@@ -6,7 +6,6 @@
   <artifactId>placement-client</artifactId>
   <name>CyxCloud placement-client</name>
   <description>Metadata interface, query protocol, listing merge and placement function</description>
-  <properties><test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</test.jit></properties>
 
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>events</artifactId></dependency>

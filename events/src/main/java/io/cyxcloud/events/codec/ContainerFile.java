@@ -5,15 +5,21 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.avro.AvroRuntimeException;
+import org.apache.avro.AvroTypeException;
 import org.apache.avro.Schema;
 import org.apache.avro.file.CodecFactory;
 import org.apache.avro.file.DataFileStream;
 import org.apache.avro.file.DataFileWriter;
+import org.apache.avro.io.DatumReader;
+import org.apache.avro.io.Decoder;
 import org.apache.avro.specific.SpecificDatumReader;
 import org.apache.avro.specific.SpecificDatumWriter;
 import org.apache.avro.specific.SpecificRecordBase;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds an in-memory Avro container file of one record class, compressed with Zstandard. The file
@@ -84,9 +90,58 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
                 sink.accept(codec.fromAvro(records.next()));
             }
         } catch (IOException | AvroRuntimeException e) {
-            throw new UnreadableRecordException(
-                    "not a container file of " + codec.schema().getName() + ": " + e.getMessage(),
-                    e);
+            throw unreadable(codec, e);
+        }
+    }
+
+    /**
+     * Passes the fields of each record to the sink, for a type that consists of two byte strings.
+     * It creates no records, which makes it several times as fast as {@link #read}. The sink may
+     * keep the arrays.
+     *
+     * @throws UnreadableRecordException if the bytes are not a container file with exactly the
+     *     codec's schema
+     * @throws IllegalArgumentException if the codec's type has other fields
+     */
+    public static void readPairs(byte[] file, AvroCodec<?> codec, BiConsumer<byte[], byte[]> sink) {
+        Schema schema = codec.schema();
+        var types = schema.getFields().stream().map(field -> field.schema().getType()).toList();
+        if (!types.equals(List.of(Schema.Type.BYTES, Schema.Type.BYTES))) {
+            throw new IllegalArgumentException(schema.getName() + " has the fields " + types);
+        }
+        try (DataFileStream<byte[][]> pairs =
+                new DataFileStream<>(new ByteArrayInputStream(file), new PairReader(schema))) {
+            while (pairs.hasNext()) {
+                byte[][] pair = pairs.next();
+                sink.accept(pair[0], pair[1]);
+            }
+        } catch (IOException | AvroRuntimeException e) {
+            throw unreadable(codec, e);
+        }
+    }
+
+    private static UnreadableRecordException unreadable(AvroCodec<?> codec, Exception cause) {
+        return new UnreadableRecordException(
+                "not a container file of " + codec.schema().getName() + ": " + cause.getMessage(),
+                cause);
+    }
+
+    private record PairReader(Schema expected) implements DatumReader<byte[][]> {
+        @Override
+        public void setSchema(Schema written) {
+            if (!written.equals(expected)) {
+                throw new AvroTypeException("it has another schema, " + written.getFullName());
+            }
+        }
+
+        @Override
+        public byte[][] read(byte @Nullable [][] reuse, Decoder in) throws IOException {
+            return new byte[][] {bytes(in), bytes(in)};
+        }
+
+        @SuppressWarnings("ByteBufferBackingArray") // Avro allocates a buffer of the exact size.
+        private static byte[] bytes(Decoder in) throws IOException {
+            return in.readBytes(null).array();
         }
     }
 }

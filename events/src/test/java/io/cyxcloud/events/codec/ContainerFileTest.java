@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.events.log.StateRow;
+import io.cyxcloud.events.value.Bytes;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BiConsumer;
 import org.apache.avro.file.DataFileStream;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericRecord;
@@ -44,6 +47,35 @@ class ContainerFileTest {
         assertThatThrownBy(() -> read(Arrays.copyOf(file, file.length - 1)))
                 .isInstanceOf(UnreadableRecordException.class);
         assertThatThrownBy(() -> read(new byte[100])).isInstanceOf(UnreadableRecordException.class);
+    }
+
+    @Test
+    void readsPairsOnlyFromFilesOfTheirType() {
+        AvroCodec<StateRow> codec = AvroCodec.forEvents(StateRow.class);
+        Random random = new Random(seed);
+        List<StateRow> rows = new ArrayList<>();
+        byte[] file;
+        try (ContainerFile<StateRow> out = new ContainerFile<>(codec)) {
+            for (int length = 0; length < 1_000; length++) {
+                byte[] value = new byte[length];
+                random.nextBytes(value);
+                rows.add(new StateRow(Bytes.copyOf(new byte[length % 7]), Bytes.copyOf(value)));
+                out.add(rows.getLast());
+            }
+            file = out.finish();
+        }
+        List<StateRow> read = new ArrayList<>();
+        BiConsumer<byte[], byte[]> sink =
+                (key, value) -> read.add(new StateRow(Bytes.copyOf(key), Bytes.copyOf(value)));
+        ContainerFile.readPairs(file, codec, sink);
+        assertThat(read).as("-Dseed=%d", seed).isEqualTo(rows);
+
+        for (byte[] bad : List.of(Arrays.copyOf(file, file.length - 1), file(records()))) {
+            assertThatThrownBy(() -> ContainerFile.readPairs(bad, codec, sink))
+                    .isInstanceOf(UnreadableRecordException.class);
+        }
+        assertThatThrownBy(() -> ContainerFile.readPairs(file, CODEC, sink))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     private List<LoggedRecord> records() {

@@ -1,5 +1,6 @@
 package io.cyxcloud.perf.compare;
 
+import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -57,6 +58,9 @@ public final class BenchRestartCommand implements Callable<Integer> {
                     "Directory for the temporary data. Default: the system's temporary directory.")
     Path directory;
 
+    @Option(names = "--keep", description = "Keep the cluster's data, for example to profile it.")
+    boolean keepsData;
+
     @Override
     public Integer call() {
         require(objectCount >= 10_000, "--objects " + objectCount + ": expected 10000 or more");
@@ -84,15 +88,23 @@ public final class BenchRestartCommand implements Callable<Integer> {
             progress("failed: " + e.getMessage());
             return 1;
         } catch (InterruptedException e) {
-            progress("interrupted; the servers and their data have been removed");
+            progress("interrupted; the servers have been stopped");
             return 1;
         }
     }
 
     private RestartTimes measure(Checkout product) throws IOException, InterruptedException {
         progress(product.name() + ": " + product.description());
-        return RestartRun.measure(
-                product, directory.toAbsolutePath(), objectCount, rounds, this::progress);
+        Path data = Files.createTempDirectory(directory.toAbsolutePath(), "cyxcloud-restart");
+        try {
+            return RestartRun.measure(product, data, objectCount, rounds, this::progress);
+        } finally {
+            if (keepsData) {
+                progress("the cluster's data is kept in " + data);
+            } else {
+                DirectoryTree.delete(data);
+            }
+        }
     }
 
     private void require(boolean condition, String message) {

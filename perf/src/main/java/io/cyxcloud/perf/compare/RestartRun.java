@@ -4,9 +4,7 @@ import io.cyxcloud.perf.measure.Median;
 import io.cyxcloud.perf.metadata.BulkLoad;
 import io.cyxcloud.perf.s3.Payload;
 import io.cyxcloud.perf.s3.S3Load;
-import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
@@ -43,11 +41,10 @@ final class RestartRun implements AutoCloseable {
         }
     }
 
-    /** Runs all measurements in a new directory under {@code parent}, and deletes it. */
+    /** Runs all measurements in an empty directory. */
     static RestartTimes measure(
-            Checkout checkout, Path parent, long objectCount, int rounds, Consumer<String> progress)
+            Checkout checkout, Path directory, long objectCount, int rounds, Consumer<String> progress)
             throws IOException, InterruptedException {
-        Path directory = Files.createTempDirectory(parent, "cyxcloud-restart");
         try (RestartRun run = new RestartRun(checkout, directory, progress)) {
             double empty = run.median("empty", rounds, false);
             run.fill(objectCount);
@@ -58,8 +55,6 @@ final class RestartRun implements AutoCloseable {
             double loaded = run.median("checkpointed", rounds, false);
             double withoutState = run.median("without local state", rounds, true);
             return new RestartTimes(empty, afterLoad, loaded, withoutState);
-        } finally {
-            DirectoryTree.delete(directory);
         }
     }
 

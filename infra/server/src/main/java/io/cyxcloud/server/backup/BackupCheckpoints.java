@@ -62,10 +62,7 @@ public final class BackupCheckpoints implements CheckpointSource {
         public void read(BiConsumer<byte[], byte[]> sink) throws IOException {
             try {
                 for (BackupFile file : image.files()) {
-                    backup.read(
-                            file,
-                            LogBackup.ROWS,
-                            row -> sink.accept(row.key().toArray(), row.value().toArray()));
+                    backup.readRows(file, sink);
                 }
             } catch (OperatorException | UnreadableRecordException e) {
                 throw new IOException(e.getMessage(), e);

@@ -15,6 +15,7 @@ import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -127,6 +128,16 @@ public final class LogBackup {
     public <T extends Record> void read(BackupFile file, AvroCodec<T> codec, Consumer<T> sink)
             throws IOException {
         ContainerFile.read(content(file), codec, sink);
+    }
+
+    /**
+     * Passes the key and value of each row in a data file to the sink, after verifying the whole
+     * file.
+     *
+     * @throws OperatorException if it is missing or damaged
+     */
+    public void readRows(BackupFile file, BiConsumer<byte[], byte[]> sink) throws IOException {
+        ContainerFile.readPairs(content(file), ROWS, sink);
     }
 
     /**

@@ -41,6 +41,9 @@ final class TruncatedTopics {
     private static final long SEGMENT_BYTES_MIN = 2L * Topics.RECORD_BYTES_MAX;
 
     private static final long SEGMENT_BYTES_MAX = 64L << 20;
+
+    /** The average number of segments in a partition when the log has its greatest size. */
+    private static final int SEGMENTS_PER_PARTITION = 16;
     private static final long DELETE_DELAY_MS_MAX = 5_000;
     private static final int SIZES_TIMEOUT_MS = 5_000;
 
@@ -120,11 +123,14 @@ final class TruncatedTopics {
                 .toList();
     }
 
-    /** Makes segments small and short-lived enough that truncation frees their disk space. */
+    /**
+     * Makes segments small and short-lived enough that truncation frees their disk space. After a
+     * crash, a broker also reads the last segment of each partition before it serves any.
+     */
     void applySettings(CheckpointSchedule schedule) throws InterruptedException {
         long segmentBytes =
                 Math.clamp(
-                        schedule.logBytesMax() / 4 / all().size(),
+                        schedule.logBytesMax() / SEGMENTS_PER_PARTITION / all().size(),
                         SEGMENT_BYTES_MIN,
                         SEGMENT_BYTES_MAX);
         List<AlterConfigOp> settings =

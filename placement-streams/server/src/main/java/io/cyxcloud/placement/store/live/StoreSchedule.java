@@ -7,8 +7,11 @@ import java.time.Duration;
  * neither. Times are Unix ms, and a clock that was set back counts as time passed. Not thread-safe.
  */
 final class StoreSchedule {
-    /** The tail that a restart restores: about 40,000 small records, or 0.2 seconds per store. */
-    static final long SNAPSHOT_GROWTH_BYTES = 16L << 20;
+    /**
+     * The tail that a restart restores: about 10,000 small records. A store flushes its write buffer
+     * about as often anyway, so the snapshot adds little more than hard links.
+     */
+    static final long SNAPSHOT_GROWTH_BYTES = 4L << 20;
 
     /** Limits the rate of snapshots while a long changelog is restored. */
     private static final long SNAPSHOT_INTERVAL_MS_MIN = 2_000;
