@@ -97,7 +97,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
-              <systemPropertyVariables><seconds>300</seconds><large.mib>5120</large.mib></systemPropertyVariables>
+              <systemPropertyVariables><seconds>300</seconds></systemPropertyVariables>
             </configuration>
           </plugin>
         </plugins>

@@ -28,13 +28,14 @@ import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /**
- * Writes and reads an object larger than 2 GiB through a gateway with less than 512 MiB each of
- * heap and direct memory. With {@code -Plong} the object has 5 GiB, the maximum size of a PUT.
+ * Writes and reads 5 GiB, the maximum size of a PUT, through a gateway with less than 512 MiB each
+ * of heap and direct memory.
  */
 @Tag("faults")
+@Tag("long")
 class LargeObjectIT {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
-    private static final long SIZE = Long.getLong("large.mib", 2_100) << 20;
+    private static final long SIZE = Long.getLong("large.mib", 5_120L) << 20;
 
     @Test
     void gibibytesPassThroughBoundedMemory(@TempDir Path directory) throws Exception {

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("faults")
 @Tag("concurrent")
+@Tag("long")
 class LocalClassIT {
     /** One chunk gives the repair agent too few latency samples to hedge any read. */
     private static final int ONE_CHUNK = 4_000_000;

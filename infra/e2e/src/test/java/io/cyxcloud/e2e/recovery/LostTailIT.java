@@ -179,6 +179,7 @@ class LostTailIT {
 
     @Test
     @Order(4)
+    @Tag("long")
     void aChangelogWithoutItsLastCommitMarkerDoesNotBlockStartup() throws Exception {
         try (TestBucketClient objects = objects()) {
             putAll(objects, NEW_BYTES);
@@ -194,6 +195,7 @@ class LostTailIT {
 
     @Test
     @Order(5)
+    @Tag("long")
     void anInterruptedReconciliationIsFinishedAtStartupAndDeletionResumes() throws Exception {
         try (EventLog log = new EventLog(kafka(), "test", EventLog.Limits.LOW_LATENCY)) {
             log.append(Topics.LOG_INTEGRITY, RecordKeys.ofText("test"), new ReconcileStarted(4, 0))

@@ -59,6 +59,7 @@ import software.amazon.awssdk.services.s3.model.Part;
  */
 @Tag("faults")
 @Tag("concurrent")
+@Tag("long")
 class ManyPartsIT {
     private static final String BUCKET = "many-parts";
     private static final String KEY = "many";
