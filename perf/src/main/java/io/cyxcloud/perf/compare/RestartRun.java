@@ -43,7 +43,11 @@ final class RestartRun implements AutoCloseable {
 
     /** Runs all measurements in an empty directory. */
     static RestartTimes measure(
-            Checkout checkout, Path directory, long objectCount, int rounds, Consumer<String> progress)
+            Checkout checkout,
+            Path directory,
+            long objectCount,
+            int rounds,
+            Consumer<String> progress)
             throws IOException, InterruptedException {
         try (RestartRun run = new RestartRun(checkout, directory, progress)) {
             double empty = run.median("empty", rounds, false);

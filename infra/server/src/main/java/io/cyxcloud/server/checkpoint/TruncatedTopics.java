@@ -44,6 +44,7 @@ final class TruncatedTopics {
 
     /** The average number of segments in a partition when the log has its greatest size. */
     private static final int SEGMENTS_PER_PARTITION = 16;
+
     private static final long DELETE_DELAY_MS_MAX = 5_000;
     private static final int SIZES_TIMEOUT_MS = 5_000;
 

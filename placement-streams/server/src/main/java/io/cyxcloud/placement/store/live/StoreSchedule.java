@@ -8,8 +8,8 @@ import java.time.Duration;
  */
 final class StoreSchedule {
     /**
-     * The tail that a restart restores: about 10,000 small records. A store flushes its write buffer
-     * about as often anyway, so the snapshot adds little more than hard links.
+     * The tail that a restart restores: about 10,000 small records. A store flushes its write
+     * buffer about as often anyway, so the snapshot adds little more than hard links.
      */
     static final long SNAPSHOT_GROWTH_BYTES = 4L << 20;
 
