@@ -61,8 +61,7 @@ public final class BrokerLink implements AutoCloseable {
     /** Returns the connection settings for event log clients. */
     public static KafkaAccess access(CyxConfig.Kafka config) {
         TopicPrefix.install(config.topicPrefix());
-        return new KafkaAccess(
-                MovingBrokers.of(config.bootstrapServers()), config.properties(), null);
+        return new KafkaAccess(config.bootstrapServers(), config.properties());
     }
 
     /** Waits up to {@code kafka.waitMax} for a broker to respond. */

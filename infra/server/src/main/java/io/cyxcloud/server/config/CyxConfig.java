@@ -84,9 +84,18 @@ public record CyxConfig(
                             "additional Kafka client properties. Clients use mutual TLS with the tls section's files, unless this sets security.protocol for an external Kafka")
                     @Default("")
                     Map<String, String> properties) {
+        /** Returns the same settings for another list of brokers. */
+        public Kafka withBrokers(String brokers) {
+            return with(brokers, properties);
+        }
+
         private Kafka withProperties(Map<String, String> all) {
+            return with(bootstrapServers, all);
+        }
+
+        private Kafka with(String brokers, Map<String, String> all) {
             return new Kafka(
-                    bootstrapServers,
+                    brokers,
                     topicPrefix,
                     replicationFactor,
                     objectPartitions,

@@ -3,6 +3,7 @@ package io.cyxcloud.server.console;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.console.core.Sample;
@@ -39,6 +40,7 @@ public final class StatusPoller implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
     private final CyxConfig config;
+    private final KafkaAccess kafka;
     private final ClusterMeters meters;
     private final SampleHistory history = new SampleHistory();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -54,7 +56,8 @@ public final class StatusPoller implements AutoCloseable {
      *
      * @param meters updated after each poll
      */
-    public StatusPoller(CyxConfig config, ClusterMeters meters) {
+    public StatusPoller(CyxConfig config, KafkaAccess kafka, ClusterMeters meters) {
+        this.kafka = kafka;
         this.config = config;
         this.meters = meters;
         meters.onScrape(this::onScrape);
@@ -104,7 +107,8 @@ public final class StatusPoller implements AutoCloseable {
 
     private void run() {
         while (closed.getCount() > 0) {
-            try (ClusterStatusReader watch = ClusterStatusReader.open(config, COUNT_TIMEOUT)) {
+            try (ClusterStatusReader watch =
+                    ClusterStatusReader.open(config, kafka, COUNT_TIMEOUT)) {
                 do {
                     poll(watch);
                 } while (!awaitCloseOrNextPoll());

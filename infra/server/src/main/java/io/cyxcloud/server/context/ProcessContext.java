@@ -78,6 +78,7 @@ public final class ProcessContext implements AutoCloseable {
             throws InterruptedException {
         return connect(
                 config,
+                BrokerLink.access(config.kafka()),
                 manyRoles,
                 onRoleFailure,
                 ProcessMonitor.withoutServer(),
@@ -87,11 +88,13 @@ public final class ProcessContext implements AutoCloseable {
     /**
      * Connects in a process that exports metrics and health checks.
      *
+     * @param kafka for all clients of the roles; its brokers may change while they run
      * @param monitor not closed with the context
      * @param startup waits for the roles' startup steps and reports their progress
      */
     public static ProcessContext connect(
             CyxConfig config,
+            KafkaAccess kafka,
             boolean manyRoles,
             Consumer<String> onRoleFailure,
             ProcessMonitor monitor,
@@ -101,19 +104,20 @@ public final class ProcessContext implements AutoCloseable {
             broker.awaitBroker();
             broker.awaitTopics();
         }
-        SchemaSection.installAndPublish(config);
-        return new ProcessContext(config, manyRoles, onRoleFailure, monitor, startup);
+        SchemaSection.installAndPublish(config, kafka);
+        return new ProcessContext(config, kafka, manyRoles, onRoleFailure, monitor, startup);
     }
 
     private ProcessContext(
             CyxConfig config,
+            KafkaAccess kafka,
             boolean manyRoles,
             Consumer<String> onRoleFailure,
             ProcessMonitor monitor,
             StartupWatch startup) {
         this.startup = startup;
         this.config = config;
-        this.kafka = BrokerLink.access(config.kafka());
+        this.kafka = kafka;
         this.manyRoles = manyRoles;
         this.onRoleFailure = onRoleFailure;
         this.monitor = monitor;

@@ -28,7 +28,9 @@ final class ConsoleRole {
             StatusPoller poller =
                     parts.add(
                             new StatusPoller(
-                                    config, new ClusterMeters(parts.add(context.meters()))));
+                                    config,
+                                    context.kafka(),
+                                    new ClusterMeters(parts.add(context.meters()))));
             UserRegistry users = parts.add(UserRegistry.connect(config));
             EventBroadcaster events = parts.add(new EventBroadcaster(context.kafka()));
             parts.add(

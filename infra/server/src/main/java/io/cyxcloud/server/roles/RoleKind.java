@@ -1,5 +1,6 @@
 package io.cyxcloud.server.roles;
 
+import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.broker.BrokerServer;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.CloseableStack;
@@ -107,7 +108,14 @@ public enum RoleKind {
                 return parts;
             }
             ProcessContext context =
-                    parts.add(ProcessContext.connect(config, false, onFailure, monitor, startup));
+                    parts.add(
+                            ProcessContext.connect(
+                                    config,
+                                    BrokerLink.access(config.kafka()),
+                                    false,
+                                    onFailure,
+                                    monitor,
+                                    startup));
             parts.add(start(config, context));
             return parts;
         } catch (Exception e) {

@@ -80,8 +80,10 @@ public final class ClusterStatusReader implements AutoCloseable {
     private PurgeState purges = PurgeState.INITIAL;
 
     private ClusterStatusReader(
-            CyxConfig config, Map<Topic<?>, Integer> partitions, Duration countTimeout) {
-        KafkaAccess kafka = BrokerLink.access(config.kafka());
+            CyxConfig config,
+            KafkaAccess kafka,
+            Map<Topic<?>, Integer> partitions,
+            Duration countTimeout) {
         long nowMs = System.currentTimeMillis();
         this.chunkPartitions = partitions.getOrDefault(Topics.PLACEMENTS, 0);
         this.objectPartitions = partitions.getOrDefault(Topics.OBJECT_COMMANDS, 0);
@@ -101,7 +103,8 @@ public final class ClusterStatusReader implements AutoCloseable {
                                 Topics.REPAIR_EVENTS,
                                 nowMs - REPAIR_LOOKBACK.toMillis()));
         this.rates = new RecordRates(kafka, List.of(Topics.OBJECT_COMMANDS, Topics.SHARD_EVENTS));
-        this.logReplicas = new LogRedundancyReader(config.kafka());
+        this.logReplicas =
+                new LogRedundancyReader(config.kafka().withBrokers(kafka.bootstrapServers()));
         this.brokerDisks = new BrokerDisks(config.kafka(), logReplicas.admin());
         this.checkpoints = new CheckpointClient(kafka);
         this.quarantine = new QuarantineLog(kafka);
@@ -118,8 +121,16 @@ public final class ClusterStatusReader implements AutoCloseable {
      */
     public static ClusterStatusReader open(CyxConfig config, Duration countTimeout)
             throws InterruptedException {
-        try (BrokerLink link = new BrokerLink(config.kafka())) {
-            return new ClusterStatusReader(config, link.partitionCounts(), countTimeout);
+        return open(config, BrokerLink.access(config.kafka()), countTimeout);
+    }
+
+    /** Connects to the current brokers of {@code kafka}, instead of the configured ones. */
+    public static ClusterStatusReader open(
+            CyxConfig config, KafkaAccess kafka, Duration countTimeout)
+            throws InterruptedException {
+        try (BrokerLink link =
+                new BrokerLink(config.kafka().withBrokers(kafka.bootstrapServers()))) {
+            return new ClusterStatusReader(config, kafka, link.partitionCounts(), countTimeout);
         }
     }
 

@@ -4,6 +4,7 @@ import io.cyxcloud.events.codec.RegistryUnavailableException;
 import io.cyxcloud.events.codec.SchemaBundle;
 import io.cyxcloud.events.codec.SchemaRegistry;
 import io.cyxcloud.events.codec.SchemaSource;
+import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LoggedSchemas;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
@@ -26,8 +27,12 @@ public final class SchemaSection {
 
     /** Installs the schema sources for this process. */
     public static void installSources(CyxConfig config) {
+        installSources(config, BrokerLink.access(config.kafka()));
+    }
+
+    private static void installSources(CyxConfig config, KafkaAccess kafka) {
         List<SchemaSource> sources = new ArrayList<>();
-        sources.add(new LoggedSchemas(BrokerLink.access(config.kafka())));
+        sources.add(new LoggedSchemas(kafka));
         registry(config.schema()).ifPresent(sources::add);
         SchemaBundle.events().setFallbackSources(sources);
     }
@@ -47,8 +52,8 @@ public final class SchemaSection {
      * Installs the schema sources and publishes this version's schemas to the registry. An
      * unavailable registry does not block startup; the next start retries.
      */
-    public static void installAndPublish(CyxConfig config) {
-        installSources(config);
+    public static void installAndPublish(CyxConfig config, KafkaAccess kafka) {
+        installSources(config, kafka);
         registry(config.schema())
                 .ifPresent(registry -> {
                     try {

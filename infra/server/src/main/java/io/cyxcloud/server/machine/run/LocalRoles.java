@@ -1,5 +1,7 @@
 package io.cyxcloud.server.machine.run;
 
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.metrics.ProcessMonitor;
@@ -60,7 +62,7 @@ public final class LocalRoles implements AutoCloseable {
     /** Starts a role and returns once it is running. */
     public void start(RoleSpec spec) throws Exception {
         CyxConfig config = spec.config().load();
-        AutoCloseable role = spec.kind().start(config, context());
+        AutoCloseable role = spec.kind().start(config, context(BrokerLink.access(shared.kafka())));
         synchronized (this) {
             running.put(spec.name(), new Running(spec.kind(), role));
         }
@@ -99,9 +101,9 @@ public final class LocalRoles implements AutoCloseable {
     }
 
     /** Returns the shared resources, waiting for the log on the first call. */
-    synchronized ProcessContext context() throws InterruptedException {
+    synchronized ProcessContext context(KafkaAccess kafka) throws InterruptedException {
         if (context == null) {
-            context = ProcessContext.connect(shared, true, onFailure, monitor(), startup);
+            context = ProcessContext.connect(shared, kafka, true, onFailure, monitor(), startup);
         }
         return context;
     }

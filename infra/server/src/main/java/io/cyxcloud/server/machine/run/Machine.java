@@ -2,11 +2,11 @@ package io.cyxcloud.server.machine.run;
 
 import static java.util.Objects.requireNonNull;
 
+import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.placement.selection.core.Protection;
 import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.broker.MovingBrokers;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.CloseableStack;
@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +54,12 @@ public final class Machine implements AutoCloseable {
     /** Rounds of about a second for which the machine waits for one of its disks to return. */
     private static final int DISKLESS_ROUNDS_MAX = 60;
 
+    /**
+     * Without a quorum, each role and Kafka client waits in vain to deliver its last records. The
+     * log replicas must still stop before the process halts.
+     */
+    private static final Duration ROLES_STOP_MAX = Duration.ofSeconds(12);
+
     private final MachineOptions options;
     private final CyxConfig config;
     private final MachineFiles files;
@@ -61,6 +68,7 @@ public final class Machine implements AutoCloseable {
     private final Consumer<String> report;
     private final Consumer<String> onFailure;
     private final CloseableStack parts = new CloseableStack();
+    private final CloseableStack logUsers = new CloseableStack();
     private final StartupWatch startup;
     private volatile @Nullable MachineRoles roles;
     private @Nullable ProcessContext context;
@@ -136,11 +144,10 @@ public final class Machine implements AutoCloseable {
             new Resume(options.resume()).apply(files, report);
         }
         connectToPeers();
-        MovingBrokers.follow(
-                roster().shortId() + Roster.DOMAIN, () -> LogReplicas.bootstrapServers(roster()));
         CyxConfig shared = plan.shared().load();
         LogReplicas replicas = startLog(shared);
-        LocalRoles process = parts.add(new LocalRoles("server", shared, startup, onFailure));
+        var _ = parts.<AutoCloseable>add(this::stopRoles);
+        LocalRoles process = logUsers.add(new LocalRoles("server", shared, startup, onFailure));
         process.expect(List.of(RoleKind.GATEWAY.command()));
         announce();
         files.disks().watch(this::onRound);
@@ -148,9 +155,12 @@ public final class Machine implements AutoCloseable {
         try (BrokerLink broker = new BrokerLink(shared.kafka(), startup)) {
             var _ = broker.createTopics();
         }
-        ProcessContext connected = process.context();
+        // A drain can remove all brokers that the configuration lists now.
+        Supplier<String> brokers = () -> LogReplicas.bootstrapServers(roster());
+        ProcessContext connected =
+                process.context(new KafkaAccess(brokers, shared.kafka().properties(), null));
         MachineRoles started =
-                parts.add(
+                logUsers.add(
                         new MachineRoles(
                                 plan, files.disks(), files.roster(), connected, onFailure));
         context = connected;
@@ -279,7 +289,7 @@ public final class Machine implements AutoCloseable {
 
     private Optional<String> retireNodes(ProcessContext connected) {
         try {
-            parts.add(
+            logUsers.add(
                     new NodeRetirements(
                             files.roster(), connected.cluster(), connected.foregroundLog()));
             return Optional.empty();
@@ -333,6 +343,13 @@ public final class Machine implements AutoCloseable {
 
     private static String url(String scheme, String host, int port) {
         return "%s://%s:%d".formatted(scheme, host.contains(":") ? "[" + host + "]" : host, port);
+    }
+
+    private void stopRoles() throws InterruptedException {
+        Thread stopping = Thread.ofPlatform().daemon().name("stop-roles").start(logUsers::close);
+        if (!stopping.join(ROLES_STOP_MAX)) {
+            LOG.warn("the roles did not stop within {} s", ROLES_STOP_MAX.toSeconds());
+        }
     }
 
     /** Stops the roles and the log, and unlocks the disks. */
