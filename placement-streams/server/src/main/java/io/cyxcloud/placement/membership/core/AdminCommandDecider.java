@@ -69,6 +69,11 @@ final class AdminCommandDecider {
                     node.hasAdminState(AdminStateKind.MAINTENANCE)
                             ? accepted(new MaintenanceEnded(node.id(), nowMs))
                             : rejected(node.id() + " is not in maintenance");
+            // The next heartbeat of a drained node that still runs would make it a member again.
+            case RetireNode _
+                    when node.hasAdminState(AdminStateKind.OFFLINE)
+                            && !liveness.isSilent(node.id()) ->
+                    rejected(node.id() + " is still running and would rejoin: stop it first");
             case RetireNode retire -> retire(map, node, retire.successor(), nowMs);
             case RemoveNode _ -> remove(node, liveness, nowMs);
             case ForCluster ofCluster -> rebalance(map, ofCluster, nowMs);

@@ -129,6 +129,20 @@ class AdminCommandDeciderTest {
     }
 
     @Test
+    void aDrainedNodeIsRetiredOnlyWhenItHasStopped() {
+        var _ = drain(N0);
+        var _ = advance(DRAIN_MS_MIN);
+        reportShardCount(N0, 0, membership.map().epoch());
+        reportShardCount(N0, 0, membership.map().epoch());
+        assertThat(advance(1_000)).hasExactlyElementsOfTypes(NodeOffline.class);
+        assertRejected(submit(new RetireNode(id(), N0, null, nowMs)), "still running");
+        assertThat(advance(2_000)).isEmpty();
+        silent.add(N0);
+        var _ = advance(6_000);
+        assertAccepted(submit(new RetireNode(id(), N0, null, nowMs)), new NodeRemoved(N0, nowMs));
+    }
+
+    @Test
     void aRetiredNodeCountsUntilItsSuccessorJoins() {
         silent.add(N0);
         assertThat(submit(new RetireNode(id(), N0, node(17), nowMs)).reply()).isEmpty();
