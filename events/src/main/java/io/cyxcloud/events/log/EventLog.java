@@ -58,7 +58,20 @@ public final class EventLog implements AutoCloseable {
         }
     }
 
-    private static final int REQUEST_TIMEOUT_MS = 5_000;
+    /** A request to a broker that was cut off holds back its partitions for this long. */
+    private static final int REQUEST_TIMEOUT_MS = 3_000;
+
+    /**
+     * A producer otherwise learns of a new leader only when a request to the old one fails. Its
+     * first append after a failover would wait for that, long after the brokers have recovered.
+     */
+    private static final int AWAITED_METADATA_AGE_MS = 2_000;
+
+    /**
+     * The first attempt to connect to an address. When requests to all brokers time out, a producer
+     * starts again from the bootstrap list, which may name a lost machine several times.
+     */
+    private static final int AWAITED_CONNECT_MS = 1_500;
 
     /**
      * A request carries one batch per partition, and the broker syncs each, so this bounds group
@@ -100,6 +113,8 @@ public final class EventLog implements AutoCloseable {
                                 limits.awaited() ? "none" : "lz4"));
         if (limits.awaited()) {
             properties.putIfAbsent("batch.size", AWAITED_BATCH_BYTES);
+            properties.putIfAbsent("metadata.max.age.ms", AWAITED_METADATA_AGE_MS);
+            properties.put("socket.connection.setup.timeout.ms", AWAITED_CONNECT_MS);
         }
         this.producer =
                 new KafkaProducer<>(

@@ -36,14 +36,16 @@ public record KafkaAccess(
      * Defaults that let a client fail over from a frozen, partitioned or powered-off broker. For
      * metadata requests, a client prefers a connection in progress to opening a new one. With
      * Kafka's defaults it is always reconnecting to the dead broker by the time it retries. These
-     * settings keep the longest retry backoff below the shortest reconnect backoff.
+     * settings keep the longest retry backoff below the shortest reconnect backoff. They also stop
+     * the time of each connection attempt from doubling up to 30 s.
      */
     private static final Map<String, String> DEFAULTS =
             Map.of(
                     "retry.backoff.max.ms", "100",
                     "reconnect.backoff.ms", "250",
                     "reconnect.backoff.max.ms", "1000",
-                    "socket.connection.setup.timeout.ms", "3000");
+                    "socket.connection.setup.timeout.ms", "3000",
+                    "socket.connection.setup.timeout.max.ms", "3000");
 
     private static final Duration SHORT_REQUEST_TIMEOUT = Duration.ofSeconds(5);
 

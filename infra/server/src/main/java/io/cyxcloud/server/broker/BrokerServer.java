@@ -48,15 +48,16 @@ public final class BrokerServer implements AutoCloseable {
 
     /**
      * If the active controller's machine is lost, its partitions get new leaders after the fetch
-     * timeout, an election and a session timeout: about 6 s.
+     * timeout, an election and a session timeout: about 4.5 s. The session must outlast a heartbeat
+     * interval plus the lease under which readers trust a leader.
      */
     private static final Map<String, String> REPLICA_FAILOVER =
             Map.ofEntries(
-                    Map.entry("controller.quorum.fetch.timeout.ms", "2000"),
+                    Map.entry("controller.quorum.fetch.timeout.ms", "1500"),
                     Map.entry("controller.quorum.request.timeout.ms", "1500"),
                     Map.entry("controller.quorum.election.timeout.ms", "500"),
                     Map.entry("controller.quorum.append.linger.ms", "5"),
-                    Map.entry("broker.session.timeout.ms", "3500"),
+                    Map.entry("broker.session.timeout.ms", "3000"),
                     Map.entry("broker.heartbeat.interval.ms", "500"),
                     // a broker must find the new controller before its own session expires
                     Map.entry("socket.connection.setup.timeout.ms", "1000"),
