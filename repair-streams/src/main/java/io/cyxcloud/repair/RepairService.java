@@ -28,6 +28,7 @@ import io.cyxcloud.repair.reencode.Reencoder;
 import io.cyxcloud.repair.reencode.StreamReencoder;
 import io.cyxcloud.repair.streams.RepairTopology;
 import io.cyxcloud.repair.streams.SmallRocksDb;
+import io.cyxcloud.repair.streams.UncleanTasks;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -126,6 +127,7 @@ public final class RepairService implements AutoCloseable {
                                 REPORTER),
                         listener);
         RepairExecutor work = new RepairExecutor(directory, rebuilder, outcomes(log), listener);
+        UncleanTasks.delete(config.stateDir().resolve(applicationId()));
         streams.start();
         try {
             RepairAgent agent = new RepairAgent(kafka, work, config.repairsInFlightMax());

@@ -1,5 +1,6 @@
 <configuration>
   <appender name="ERR" class="ch.qos.logback.core.ConsoleAppender">
+    <filter class="io.cyxcloud.server.process.ExpectedKafkaErrors"/>
     <target>System.err</target>
     <encoder class="ch.qos.logback.classic.encoder.JsonEncoder">
       <withSequenceNumber>false</withSequenceNumber>

@@ -1,5 +1,6 @@
 <configuration>
   <appender name="FILE" class="ch.qos.logback.core.rolling.RollingFileAppender">
+    <filter class="io.cyxcloud.server.process.ExpectedKafkaErrors"/>
     <file>${cyxcloud.log}</file>
     <rollingPolicy class="ch.qos.logback.core.rolling.FixedWindowRollingPolicy">
       <fileNamePattern>${cyxcloud.log}.%i</fileNamePattern>

@@ -3,10 +3,6 @@
   <!-- Kafka clients log warnings for transient errors that they recover from automatically. -->
   <logger name="org.apache.kafka.clients" level="ERROR"/>
   <logger name="org.apache.kafka.streams" level="WARN"/>
-  <!-- Logs an error for each partition that a new replica creates. The log manager reports disk errors too. -->
-  <logger name="state.change.logger" level="OFF"/>
-  <!-- Logs a stack trace for each request that arrives during an election. The sender retries. -->
-  <logger name="kafka.server.ControllerApis" level="OFF"/>
   <!-- Inherits Kafka's own messages about each startup step. -->
   <logger name="io.cyxcloud.server.broker.ReplicaServer" level="WARN"/>
   <!-- These warn about every change of leadership and every clean stop of a log replica. -->

@@ -34,7 +34,7 @@ final class StatusReport {
             line(out, i == 0 ? "protection" : "", protection.get(i));
         }
         DiskAdvice.soleDisk(status.map()).ifPresent(text -> line(out, "", text));
-        DiskAdvice.pulling(status).ifPresent(text -> line(out, "disks", text));
+        DiskAdvice.pulling(status).ifPresent(advice -> line(out, "disks", advice.text()));
         RedundancySummary redundancy = status.redundancy();
         if (redundancy != null) {
             redundancy(out, redundancy);

@@ -2,8 +2,8 @@ package io.cyxcloud.cli.status;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cyxcloud.server.process.SocketDeadlines;
 import java.io.BufferedOutputStream;
-import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -69,12 +68,12 @@ final class StatusSocket implements AutoCloseable {
     /** Returns the server's response, or empty if it gives none in time. */
     static Optional<Output> request(Path path, boolean json, Duration greetingTimeout) {
         try (SocketChannel server = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            CompletableFuture<Boolean> greeted = closeAfter(server, greetingTimeout);
+            CompletableFuture<Boolean> greeted = SocketDeadlines.closeAfter(server, greetingTimeout);
             server.connect(UnixDomainSocketAddress.of(path));
             DataInputStream in = new DataInputStream(Channels.newInputStream(server));
             var _ = in.readByte();
             greeted.complete(true);
-            CompletableFuture<Boolean> responded = closeAfter(server, RESPONSE_TIMEOUT);
+            CompletableFuture<Boolean> responded = SocketDeadlines.closeAfter(server, RESPONSE_TIMEOUT);
             Channels.newOutputStream(server).write(json ? 1 : 0);
             int exitStatus = in.readInt();
             int size = in.readInt();
@@ -96,10 +95,10 @@ final class StatusSocket implements AutoCloseable {
             try {
                 accepted = listener.accept();
             } catch (IOException e) {
-                closeQuietly(listener); // later commands are refused at once
+                SocketDeadlines.closeQuietly(listener); // later commands are refused at once
                 return;
             }
-            CompletableFuture<Boolean> finished = closeAfter(accepted, RESPONSE_TIMEOUT);
+            CompletableFuture<Boolean> finished = SocketDeadlines.closeAfter(accepted, RESPONSE_TIMEOUT);
             try (accepted) {
                 respond(accepted, source);
             } catch (IOException | RuntimeException e) {
@@ -128,31 +127,10 @@ final class StatusSocket implements AutoCloseable {
         out.flush();
     }
 
-    /** Closes a channel after a time, unless the returned future has been completed by then. */
-    private static CompletableFuture<Boolean> closeAfter(SocketChannel channel, Duration timeout) {
-        CompletableFuture<Boolean> finished = new CompletableFuture<>();
-        var _ =
-                finished.completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
-                        .thenAccept(inTime -> {
-                            if (!inTime) {
-                                closeQuietly(channel);
-                            }
-                        });
-        return finished;
-    }
-
-    private static void closeQuietly(Closeable channel) {
-        try {
-            channel.close();
-        } catch (IOException _) {
-            // The other side reads the cluster itself.
-        }
-    }
-
     /** Stops serving, and abandons a request in flight. */
     @Override
     public void close() {
-        closeQuietly(listener);
+        SocketDeadlines.closeQuietly(listener);
         thread.interrupt();
         try {
             Files.deleteIfExists(path);

@@ -82,6 +82,6 @@ class MemberTest {
     }
 
     private static DiskEntry disk(int number, int logSlot) {
-        return new DiskEntry(number, UUID.randomUUID(), DiskState.ACTIVE, "", "/d", "/", logSlot);
+        return new DiskEntry(number, UUID.randomUUID(), DiskState.ACTIVE, "", "/d", "/", logSlot, 0);
     }
 }

@@ -39,7 +39,7 @@ public final class StatusJson {
                 .put("totalBytes", status.capacityBytes());
         json.set("protection", protection(status.protection()));
         DiskAdvice.pulling(status)
-                .ifPresent(_ -> json.put("safeToPullDisk", DiskAdvice.isSafe(status)));
+                .ifPresent(advice -> json.put("safeToPullDisk", advice.safe()));
         RedundancySummary redundancy = status.redundancy();
         if (redundancy == null) {
             json.putNull("redundancy");

@@ -9,8 +9,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.errors.NotControllerException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
@@ -20,12 +23,7 @@ class LogSetupTest {
     @Test
     void jsonLogLineIncludesRequestId(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("log");
-        LoggerContext logs = new LoggerContext();
-        logs.setMDCAdapter(((LoggerContext) LoggerFactory.getILoggerFactory()).getMDCAdapter());
-        logs.putProperty("cyxcloud.log", file.toString());
-        JoranConfigurator configurator = new JoranConfigurator();
-        configurator.setContext(logs);
-        configurator.doConfigure(requireNonNull(LogSetup.class.getResource(JSON)));
+        LoggerContext logs = configure(file);
         try (var _ = MDC.putCloseable("request", "1F2E")) {
             logs.getLogger("io.cyxcloud").info("{} is slow", "n1");
         }
@@ -33,5 +31,34 @@ class LogSetupTest {
         JsonNode line = Json.MAPPER.readTree(Files.readString(file));
         assertThat(line.required("formattedMessage").asText()).isEqualTo("n1 is slow");
         assertThat(line.required("mdc").required("request").asText()).isEqualTo("1F2E");
+    }
+
+    @Test
+    void onlyKafkasExpectedErrorsAreDropped(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("log");
+        LoggerContext logs = configure(file);
+        Logger changes = logs.getLogger("state.change.logger");
+        Logger controller = logs.getLogger("kafka.server.ControllerApis");
+
+        changes.error("Expected partition a-0 with topic id b to exist, but it was missing. Creating...");
+        changes.error("offline log directory");
+        controller.error("election", new CompletionException(new NotControllerException("")));
+        controller.error("fault", new IllegalStateException());
+        logs.stop();
+
+        assertThat(Files.readAllLines(file))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("offline log directory"),
+                        line -> assertThat(line).contains("fault"));
+    }
+
+    private static LoggerContext configure(Path file) throws Exception {
+        LoggerContext logs = new LoggerContext();
+        logs.setMDCAdapter(((LoggerContext) LoggerFactory.getILoggerFactory()).getMDCAdapter());
+        logs.putProperty("cyxcloud.log", file.toString());
+        JoranConfigurator configurator = new JoranConfigurator();
+        configurator.setContext(logs);
+        configurator.doConfigure(requireNonNull(LogSetup.class.getResource(JSON)));
+        return logs;
     }
 }

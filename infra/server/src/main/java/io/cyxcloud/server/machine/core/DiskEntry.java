@@ -26,18 +26,6 @@ public record DiskEntry(
         long logStamp) {
     public static final int NO_LOG_SLOT = -1;
 
-    /** Creates the entry of a new disk. */
-    public DiskEntry(
-            int number,
-            UUID id,
-            DiskState state,
-            String fileSystem,
-            String path,
-            String mountPoint,
-            int logSlot) {
-        this(number, id, state, fileSystem, path, mountPoint, logSlot, 0);
-    }
-
     public DiskEntry {
         requireNonNull(id, "id");
         requireNonNull(state, "state");

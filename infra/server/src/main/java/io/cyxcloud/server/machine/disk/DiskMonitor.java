@@ -289,7 +289,7 @@ final class DiskMonitor {
                         mount.fileSystem(),
                         path.toString(),
                         mount.point().toString(),
-                        DiskEntry.NO_LOG_SLOT));
+                        DiskEntry.NO_LOG_SLOT, 0));
     }
 
     private void fill(Bay bay, DiskLabel label, Mount mount) throws IOException {

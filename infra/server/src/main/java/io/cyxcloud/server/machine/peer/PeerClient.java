@@ -2,6 +2,7 @@ package io.cyxcloud.server.machine.peer;
 
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.core.MachineEntry;
+import io.cyxcloud.server.process.SocketDeadlines;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -72,7 +73,7 @@ final class PeerClient {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(target.address(), CONNECT_MS);
             socket.setTcpNoDelay(true);
-            CompletableFuture<Boolean> finished = PeerFrame.closeAfter(socket, timeout);
+            CompletableFuture<Boolean> finished = SocketDeadlines.closeAfter(socket, timeout);
             try {
                 SSLSocket tls = sockets.secure(socket, true);
                 int machine = PeerSockets.peerOf(tls).map(PeerSockets::machineOf).orElse(0);

@@ -2,15 +2,11 @@ package io.cyxcloud.server.machine.peer;
 
 import io.cyxcloud.events.json.Json;
 import java.io.BufferedOutputStream;
-import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * One message of the peer API: a label (modified UTF-8 with a 2-byte length), a 4-byte length and
@@ -45,27 +41,6 @@ record PeerFrame(String label, String json) {
         byte[] json = new byte[size];
         in.readFully(json);
         return new PeerFrame(label, new String(json, StandardCharsets.UTF_8));
-    }
-
-    /** Closes a socket after a time, unless the returned future has been completed by then. */
-    static CompletableFuture<Boolean> closeAfter(Socket socket, Duration timeout) {
-        CompletableFuture<Boolean> finished = new CompletableFuture<>();
-        var _ =
-                finished.completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
-                        .thenAccept(inTime -> {
-                            if (!inTime) {
-                                closeQuietly(socket);
-                            }
-                        });
-        return finished;
-    }
-
-    static void closeQuietly(Closeable socket) {
-        try {
-            socket.close();
-        } catch (IOException _) {
-            // Nothing is buffered, so nothing is lost.
-        }
     }
 
     void write(Socket socket) throws IOException {

@@ -2,6 +2,7 @@ package io.cyxcloud.server.machine.peer;
 
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.peer.PeerCall.Caller;
+import io.cyxcloud.server.process.SocketDeadlines;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -85,13 +86,13 @@ final class PeerServer implements AutoCloseable {
     /** Frees the port before it returns. */
     @Override
     public void close() {
-        PeerFrame.closeQuietly(listener);
+        SocketDeadlines.closeQuietly(listener);
         try {
             acceptor.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        connections.forEach(PeerFrame::closeQuietly);
+        connections.forEach(SocketDeadlines::closeQuietly);
     }
 
     private void accept() {
@@ -136,7 +137,7 @@ final class PeerServer implements AutoCloseable {
             waiting.remove(victim);
         }
         connections.remove(victim);
-        PeerFrame.closeQuietly(victim);
+        SocketDeadlines.closeQuietly(victim);
         return true;
     }
 
@@ -147,8 +148,8 @@ final class PeerServer implements AutoCloseable {
     }
 
     private void serve(Socket socket) {
-        CompletableFuture<Boolean> read = PeerFrame.closeAfter(socket, PeerClient.LOCAL_WORK);
-        CompletableFuture<Boolean> written = PeerFrame.closeAfter(socket, PeerClient.CLUSTER_WORK);
+        CompletableFuture<Boolean> read = SocketDeadlines.closeAfter(socket, PeerClient.LOCAL_WORK);
+        CompletableFuture<Boolean> written = SocketDeadlines.closeAfter(socket, PeerClient.CLUSTER_WORK);
         try (socket) {
             socket.setTcpNoDelay(true);
             SSLSocket tls = sockets.secure(socket, false);

@@ -22,21 +22,18 @@ public final class DiskAdvice {
 
     private DiskAdvice() {}
 
-    /** Returns whether any one disk may be pulled now, as a sentence; empty for separate roles. */
-    public static Optional<String> pulling(ClusterStatus status) {
+    /** Whether any one disk may be pulled now, and a sentence that says so. */
+    public record Pulling(boolean safe, String text) {}
+
+    /** Returns the advice on pulling a disk; empty for separate roles. */
+    public static Optional<Pulling> pulling(ClusterStatus status) {
         if (!isOfServers(status.map())) {
             return Optional.empty();
         }
         return Optional.of(
                 obstacle(status.map(), status.redundancy(), status.logReplicas(), status.atMs())
-                        .map(reason -> "Do not pull a working disk now: " + reason + ".")
-                        .orElse("It is safe to replace one disk now."));
-    }
-
-    /** Returns whether any one disk may be pulled now. */
-    public static boolean isSafe(ClusterStatus status) {
-        return obstacle(status.map(), status.redundancy(), status.logReplicas(), status.atMs())
-                .isEmpty();
+                        .map(why -> new Pulling(false, "Do not pull a working disk now: " + why + "."))
+                        .orElse(new Pulling(true, "It is safe to replace one disk now.")));
     }
 
     /** Returns why the loss of one more disk could lose data or the log's quorum. */

@@ -76,7 +76,7 @@ class ResumeTest {
             int disk = machine.nextDiskNumber();
             machine =
                     machine.withDisk(
-                            new DiskEntry(disk, new UUID(number, disk), state, "", "", "", -1));
+                            new DiskEntry(disk, new UUID(number, disk), state, "", "", "", -1, 0));
         }
         return machine;
     }

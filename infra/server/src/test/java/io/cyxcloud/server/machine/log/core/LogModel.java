@@ -81,7 +81,7 @@ final class LogModel {
                                             "fs" + number,
                                             "",
                                             "",
-                                            -1));
+                                            -1, 0));
                         });
     }
 
