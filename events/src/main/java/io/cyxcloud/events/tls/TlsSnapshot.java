@@ -26,18 +26,23 @@ import java.util.stream.Collectors;
 /**
  * A validated, immutable snapshot of a process's TLS files. The private key matches the
  * certificate, and the CA signed the revocation list. The list is the {@code .crl} file next to the
- * CA certificate; if it is absent, nothing is revoked.
+ * CA certificate; if it is absent, nothing is revoked. A {@code .refused} file there lists common
+ * names, one per line, whose certificates all count as revoked.
  *
- * <p>To follow changes, poll {@link #isCurrent}, which checks only the metadata of four files, and
+ * <p>To follow changes, poll {@link #isCurrent}, which checks only the metadata of five files, and
  * read a new snapshot when it returns false.
  */
 public final class TlsSnapshot {
+    /** The extension of the file with the refused names. */
+    public static final String REFUSED = ".refused";
+
     private final TlsFiles files;
     private final List<Object> stamps;
     private final List<X509Certificate> chain;
     private final PrivateKey key;
     private final X509Certificate authority;
     private final Set<BigInteger> revoked;
+    private final Set<String> refusedSubjects;
 
     private TlsSnapshot(
             TlsFiles files,
@@ -45,13 +50,15 @@ public final class TlsSnapshot {
             List<X509Certificate> chain,
             PrivateKey key,
             X509Certificate authority,
-            Set<BigInteger> revoked) {
+            Set<BigInteger> revoked,
+            Set<String> refusedSubjects) {
         this.files = files;
         this.stamps = stamps;
         this.chain = chain;
         this.key = key;
         this.authority = authority;
         this.revoked = revoked;
+        this.refusedSubjects = refusedSubjects;
     }
 
     /**
@@ -66,7 +73,14 @@ public final class TlsSnapshot {
             List<X509Certificate> chain = certificates(files.certificate());
             PrivateKey key = readKey(files, chain.getFirst().getPublicKey());
             X509Certificate authority = certificates(files.authority()).getFirst();
-            return new TlsSnapshot(files, stamps, chain, key, authority, revoked(files, authority));
+            return new TlsSnapshot(
+                    files,
+                    stamps,
+                    chain,
+                    key,
+                    authority,
+                    revoked(files, authority),
+                    refusedSubjects(files));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException(
                     "cannot load the TLS files of " + files.certificate() + ": " + e.getMessage(),
@@ -102,14 +116,36 @@ public final class TlsSnapshot {
      * Returns whether the certificate is revoked. It must have been issued by this snapshot's CA.
      */
     public boolean isRevoked(X509Certificate certificate) {
+        return isOnRevocationList(certificate)
+                || (!refusedSubjects.isEmpty()
+                        && refusedSubjects.contains(
+                                certificate.getSubjectX500Principal().getName()));
+    }
+
+    /** Like {@link #isRevoked}, but ignores the refused names. */
+    public boolean isOnRevocationList(X509Certificate certificate) {
         return revoked.contains(certificate.getSerialNumber());
     }
 
     /** Returns the path of the CA's revocation list. */
     public static Path revocationListPath(TlsFiles files) {
+        return besideAuthority(files, ".crl");
+    }
+
+    private static Path besideAuthority(TlsFiles files, String extension) {
         String name = String.valueOf(files.authority().getFileName());
         int dot = name.lastIndexOf('.');
-        return files.authority().resolveSibling((dot < 0 ? name : name.substring(0, dot)) + ".crl");
+        return files.authority()
+                .resolveSibling((dot < 0 ? name : name.substring(0, dot)) + extension);
+    }
+
+    private static Set<String> refusedSubjects(TlsFiles files) throws IOException {
+        Path file = besideAuthority(files, REFUSED);
+        return Files.exists(file)
+                ? Files.readAllLines(file).stream()
+                        .map(name -> "CN=" + name)
+                        .collect(Collectors.toUnmodifiableSet())
+                : Set.of();
     }
 
     private static List<Object> stamps(TlsFiles files) throws IOException {
@@ -119,7 +155,8 @@ public final class TlsSnapshot {
                         files.certificate(),
                         files.key(),
                         files.authority(),
-                        revocationListPath(files))) {
+                        revocationListPath(files),
+                        besideAuthority(files, REFUSED))) {
             if (Files.exists(file)) {
                 var attributes = Files.readAttributes(file, BasicFileAttributes.class);
                 stamps.add(attributes.lastModifiedTime());

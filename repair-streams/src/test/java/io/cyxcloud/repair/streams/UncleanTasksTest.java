@@ -12,7 +12,9 @@ class UncleanTasksTest {
     @Test
     void onlyTasksWithoutACheckpointAreDeleted(@TempDir Path state) throws IOException {
         Files.createFile(Files.createDirectories(state.resolve("0_0/rocksdb")).resolve("CURRENT"));
-        Path clean = Files.createFile(Files.createDirectory(state.resolve("0_1")).resolve(".checkpoint"));
+        Path clean =
+                Files.createFile(
+                        Files.createDirectory(state.resolve("0_1")).resolve(".checkpoint"));
         Path lock = Files.createFile(state.resolve(".lock"));
 
         UncleanTasks.delete(state);

@@ -34,7 +34,8 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        restore.restore(spec, broker.awaitBroker("log").kafka(), ArchiveLocation.open(location));
+        restore.restore(
+                spec, broker.awaitBroker("log").kafka(), ArchiveLocation.open(location), () -> {});
         return 0;
     }
 }

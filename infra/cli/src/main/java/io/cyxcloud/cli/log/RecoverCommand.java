@@ -13,6 +13,7 @@ import io.cyxcloud.server.machine.disk.DiskLabel;
 import io.cyxcloud.server.machine.disk.RosterFile;
 import io.cyxcloud.server.machine.run.Machine;
 import io.cyxcloud.server.machine.run.MachineOptions;
+import io.cyxcloud.server.machine.run.Recovery;
 import io.cyxcloud.tools.restore.NodeBackup;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,11 +68,24 @@ public final class RecoverCommand implements Callable<Integer> {
             description = "The gateways' key file. Default: ingest.keyFile.")
     private @Nullable Path keyFile;
 
+    @Option(
+            names = "--lost",
+            paramLabel = "NAME",
+            split = ",",
+            description =
+                    "Remove this disk or machine of a server cluster for good, such as m1-d2 or m2."
+                            + " Needed for each disk with a log replica that is not listed.")
+    private List<String> lost = new ArrayList<>();
+
     @Mixin private RestoreOptions restore;
     @Mixin private BrokerOptions broker;
 
     @Override
     public Integer call() throws Exception {
+        boolean isOfServers = directories.stream().anyMatch(DiskLabel::existsIn);
+        if (!lost.isEmpty() && !isOfServers) {
+            throw new OperatorException("--lost applies only to the disks of servers");
+        }
         if (directories.isEmpty() && nodes.isEmpty()) {
             recoverDevCluster();
             return 0;
@@ -79,7 +93,7 @@ public final class RecoverCommand implements Callable<Integer> {
         if (!directories.isEmpty() && !nodes.isEmpty()) {
             throw new OperatorException("specify either directories or --node, not both");
         }
-        if (directories.stream().anyMatch(DiskLabel::existsIn)) {
+        if (isOfServers) {
             recoverServer();
             return 0;
         }
@@ -90,7 +104,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 nodes.isEmpty()
                         ? NodeBackup.ofDisks(config, directories, this::progress)
                         : NodeBackup.ofNodes(config, endpoints)) {
-            recover(kafka, backup);
+            recover(kafka, backup, () -> {});
         }
         progress("Next: delete repair.dataDir of each repair role, and start all roles.");
         return 0;
@@ -118,11 +132,12 @@ public final class RecoverCommand implements Callable<Integer> {
                 broker.settings().setIfAbsent("gateway.port", String.valueOf(s3Port));
         MachineOptions options = new MachineOptions(settings, own, "", "", System.getenv());
         try (Machine machine = Machine.open(options, this::progress, this::progress)) {
+            Recovery recovery = new Recovery(disks, lost);
+            machine.checkRecovery(recovery);
             CyxConfig config = withKeyFile(machine.operatorConfig()).load();
             List<Path> shards = disks.stream().map(Disk::shards).toList();
             try (NodeBackup backup = NodeBackup.ofDisks(config, shards, this::progress)) {
-                machine.startEmptyLog();
-                recover(config.kafka(), backup);
+                recover(config.kafka(), backup, () -> machine.startEmptyLog(recovery));
             }
         }
         progress(
@@ -146,14 +161,15 @@ public final class RecoverCommand implements Callable<Integer> {
             cluster.startBrokers();
             try (NodeBackup backup =
                     NodeBackup.ofDisks(config, List.of(cluster.nodesDirectory()), this::progress)) {
-                recover(config.kafka(), backup);
+                recover(config.kafka(), backup, () -> {});
             }
             cluster.discardState();
         }
         progress("Next: start the cluster with 'cyxcloud dev --data " + data + "'.");
     }
 
-    private void recover(CyxConfig.Kafka kafka, NodeBackup backup) throws InterruptedException {
+    private void recover(CyxConfig.Kafka kafka, NodeBackup backup, RestoreOptions.Brokers brokers)
+            throws InterruptedException {
         try {
             int count = backup.unreadableCount();
             if (count > 0) {
@@ -165,7 +181,10 @@ public final class RecoverCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new OperatorException(String.valueOf(e.getMessage()), e);
         }
-        restore.restore(spec, kafka, backup);
+        restore.restore(spec, kafka, backup, brokers);
+        progress(
+                "The shards of later writes are deleted after placement.unplacedRetention. Until"
+                        + " then, 'cyxcloud salvage' can read them.");
     }
 
     private ConfigLoader withKeyFile(ConfigLoader loader) {

@@ -6,6 +6,7 @@ import io.cyxcloud.server.backup.core.LogId;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.tools.restore.LogRestore;
+import io.cyxcloud.tools.restore.RestorePlan;
 import java.io.IOException;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -28,14 +29,20 @@ final class RestoreOptions {
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
-    /** Restores into running brokers, and prints the recovery point. */
-    void restore(CommandSpec spec, CyxConfig.Kafka kafka, BackupStore source)
+    /** Starts the brokers. */
+    interface Brokers {
+        void start() throws IOException, InterruptedException;
+    }
+
+    /** Verifies the source, then starts the brokers, restores, and prints the recovery point. */
+    void restore(CommandSpec spec, CyxConfig.Kafka kafka, BackupStore source, Brokers brokers)
             throws InterruptedException {
         LogRestore.Result result;
         try {
-            result =
-                    new LogRestore(kafka, line -> LogReport.progress(spec, line))
-                            .run(source, parse(log), acceptLoss);
+            LogRestore restore = new LogRestore(kafka, line -> LogReport.progress(spec, line));
+            RestorePlan plan = restore.plan(source, parse(log), acceptLoss);
+            brokers.start();
+            result = restore.restore(source, plan);
         } catch (LogUnavailableException | KafkaException | IOException e) {
             throw new OperatorException("the restore failed: " + e.getMessage(), e);
         }

@@ -122,7 +122,9 @@ public final class MachineCommand {
     @Command(
             name = "remove",
             description = "Remove a drained or lost machine or disk from the cluster for good.",
-            footer = "A removed machine stops, and its directories cannot be used until emptied.")
+            footer =
+                    "A removed machine stops, and its directories cannot be used until emptied. After"
+                            + " a drain, it deletes the cluster's keys and metadata from them.")
     int remove(
             @Mixin BrokerOptions broker,
             @Parameters(paramLabel = "NAME", description = NAME) String name,
@@ -151,6 +153,7 @@ public final class MachineCommand {
         }
         DiskEntry disk = member.disk();
         int number = member.machine().number();
+        boolean isWiped = !lost && (disk != null || responding.contains(number));
         if (disk == null) {
             MachineEntry through =
                     roster.members().stream()
@@ -160,11 +163,24 @@ public final class MachineCommand {
                             .orElseThrow(() ->
                                     new OperatorException(
                                             "no other machine responds: start one first"));
+            if (isWiped) {
+                admin.leave(member.machine());
+            }
             admin.setState(through, number, MachineState.REMOVED);
+        } else if (isWiped) {
+            admin.retire(member.machine(), disk.number());
         } else {
             admin.setState(member.machine(), disk.number(), DiskState.RETIRED);
         }
         print(name + " is removed\n");
+        if (!isWiped) {
+            print(
+                    "It still holds the cluster's keys and metadata. Wipe or destroy it%s\n"
+                            .formatted(
+                                    disk == null
+                                            ? ", then run 'cyxcloud erasures forget " + name + "'."
+                                            : "."));
+        }
         return 0;
     }
 

@@ -10,6 +10,7 @@ import io.cyxcloud.events.state.ErasureRow;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.erasure.core.InstanceNames;
 import io.cyxcloud.server.erasure.core.PendingErasures;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
@@ -113,7 +114,10 @@ public final class ErasuresCommand {
             footer = "Destroy its data directory first: it may hold erased objects.")
     int forget(
             @Mixin BrokerOptions broker,
-            @Parameters(paramLabel = "INSTANCE", description = "Name, as shown by 'erasures list'.")
+            @Parameters(
+                            paramLabel = "INSTANCE",
+                            description =
+                                    "Its name or its machine's, as shown by 'erasures list' or 'status'.")
                     String name)
             throws InterruptedException {
         return run(
@@ -124,12 +128,22 @@ public final class ErasuresCommand {
                                     .map(InstanceReported::name)
                                     .sorted()
                                     .toList();
-                    if (!known.contains(name)) {
+                    List<String> chosen =
+                            known.stream()
+                                    .filter(one ->
+                                            one.equals(name)
+                                                    || InstanceNames.shown(one).equals(name))
+                                    .toList();
+                    if (chosen.isEmpty()) {
                         throw new OperatorException(
                                 "no metadata instance is named %s: expected one of %s"
-                                        .formatted(name, known));
+                                        .formatted(
+                                                name,
+                                                known.stream().map(InstanceNames::shown).toList()));
                     }
-                    erasures.append(new InstanceForgotten(name));
+                    for (String instance : chosen) {
+                        erasures.append(new InstanceForgotten(instance));
+                    }
                     out.println("erasures no longer wait for " + name);
                     return 0;
                 });

@@ -64,6 +64,15 @@ final class StatusReport {
                             erasures.ageMs() / 60_000,
                             erasures.cause()));
         }
+        if (erasures != null) {
+            for (String machine : erasures.removedMachines(status.map())) {
+                line(
+                        out,
+                        "erasures",
+                        "cannot complete while the removed machine %1$s holds metadata. Wipe or destroy its disks, then run 'cyxcloud erasures forget %1$s'."
+                                .formatted(machine));
+            }
+        }
         line(
                 out,
                 "repair",

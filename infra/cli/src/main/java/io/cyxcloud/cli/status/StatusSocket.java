@@ -68,12 +68,14 @@ final class StatusSocket implements AutoCloseable {
     /** Returns the server's response, or empty if it gives none in time. */
     static Optional<Output> request(Path path, boolean json, Duration greetingTimeout) {
         try (SocketChannel server = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            CompletableFuture<Boolean> greeted = SocketDeadlines.closeAfter(server, greetingTimeout);
+            CompletableFuture<Boolean> greeted =
+                    SocketDeadlines.closeAfter(server, greetingTimeout);
             server.connect(UnixDomainSocketAddress.of(path));
             DataInputStream in = new DataInputStream(Channels.newInputStream(server));
             var _ = in.readByte();
             greeted.complete(true);
-            CompletableFuture<Boolean> responded = SocketDeadlines.closeAfter(server, RESPONSE_TIMEOUT);
+            CompletableFuture<Boolean> responded =
+                    SocketDeadlines.closeAfter(server, RESPONSE_TIMEOUT);
             Channels.newOutputStream(server).write(json ? 1 : 0);
             int exitStatus = in.readInt();
             int size = in.readInt();
@@ -98,7 +100,8 @@ final class StatusSocket implements AutoCloseable {
                 SocketDeadlines.closeQuietly(listener); // later commands are refused at once
                 return;
             }
-            CompletableFuture<Boolean> finished = SocketDeadlines.closeAfter(accepted, RESPONSE_TIMEOUT);
+            CompletableFuture<Boolean> finished =
+                    SocketDeadlines.closeAfter(accepted, RESPONSE_TIMEOUT);
             try (accepted) {
                 respond(accepted, source);
             } catch (IOException | RuntimeException e) {

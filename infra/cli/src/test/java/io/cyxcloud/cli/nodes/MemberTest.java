@@ -3,6 +3,7 @@ package io.cyxcloud.cli.nodes;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.server.machine.core.CurrentLog;
 import io.cyxcloud.server.machine.core.DiskEntry;
 import io.cyxcloud.server.machine.core.DiskState;
 import io.cyxcloud.server.machine.core.MachineEntry;
@@ -68,7 +69,7 @@ class MemberTest {
     private static Roster machines(int count) {
         return new Roster(
                 UUID.randomUUID(),
-                true,
+                CurrentLog.NONE,
                 IntStream.rangeClosed(1, count)
                         .mapToObj(number ->
                                 joining(number)
@@ -82,6 +83,7 @@ class MemberTest {
     }
 
     private static DiskEntry disk(int number, int logSlot) {
-        return new DiskEntry(number, UUID.randomUUID(), DiskState.ACTIVE, "", "/d", "/", logSlot, 0);
+        return new DiskEntry(
+                number, UUID.randomUUID(), DiskState.ACTIVE, "", "/d", "/", logSlot, 0);
     }
 }

@@ -9,7 +9,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,23 +35,15 @@ import org.slf4j.LoggerFactory;
  * from the first request, and no client can change it. Thread-safe.
  */
 public final class RoleAuthorizer implements Authorizer {
-    /** The broker setting with the certificate names that may do nothing, separated by commas. */
-    public static final String REFUSED_NAMES = "cyxcloud.refused.names";
-
     private static final Logger LOG = LoggerFactory.getLogger(RoleAuthorizer.class);
 
     /** A hostile client must not be able to flood the broker's log with denials. */
     private static final long DENIAL_LOG_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final AtomicLong nextDenialLogNs = new AtomicLong(System.nanoTime());
-    private volatile Set<String> refusedNames = Set.of();
 
     @Override
-    public void configure(Map<String, ?> properties) {
-        if (properties.get(REFUSED_NAMES) instanceof String names && !names.isEmpty()) {
-            refusedNames = Set.copyOf(List.of(names.split(",", -1)));
-        }
-    }
+    public void configure(Map<String, ?> properties) {}
 
     @Override
     public Map<Endpoint, CompletableFuture<Void>> start(AuthorizerServerInfo server) {
@@ -69,7 +60,6 @@ public final class RoleAuthorizer implements Authorizer {
             ResourcePattern resource = action.resourcePattern();
             boolean allowed =
                     request.principal() instanceof PeerPrincipal peer
-                            && !refusedNames.contains(peer.identity().name())
                             && LogPermissions.allows(
                                     peer.identity(),
                                     action.operation(),
@@ -88,7 +78,6 @@ public final class RoleAuthorizer implements Authorizer {
             AuthorizableRequestContext request, AclOperation operation, ResourceType type) {
         boolean allowed =
                 request.principal() instanceof PeerPrincipal peer
-                        && !refusedNames.contains(peer.identity().name())
                         && LogPermissions.grants(peer.identity().role()).stream()
                                 .anyMatch(one -> one.type() == type && one.includes(operation));
         return allowed ? ALLOWED : DENIED;

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.stream.Stream;
@@ -33,15 +34,33 @@ public record BrokerDirectory(Path path) {
 
     /** Returns the broker's id, or empty if the directory is missing or not formatted. */
     public OptionalInt nodeId() throws IOException {
+        Optional<String> id = property("node.id");
+        try {
+            return id.isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(id.get()));
+        } catch (NumberFormatException e) {
+            throw new IOException(path.resolve(FORMATTED) + " is damaged", e);
+        }
+    }
+
+    /** Returns Kafka's cluster id, or empty if the directory is missing or not formatted. */
+    public Optional<String> clusterId() throws IOException {
+        return property("cluster.id");
+    }
+
+    private Optional<String> property(String key) throws IOException {
         Properties properties = new Properties();
         try (InputStream in = Files.newInputStream(path.resolve(FORMATTED))) {
             properties.load(in);
-            return OptionalInt.of(Integer.parseInt(properties.getProperty("node.id", "")));
         } catch (NoSuchFileException e) {
-            return OptionalInt.empty();
+            return Optional.empty();
         } catch (IllegalArgumentException e) {
             throw new IOException(path.resolve(FORMATTED) + " is damaged", e);
         }
+        String value = properties.getProperty(key, "");
+        if (value.isEmpty()) {
+            throw new IOException(path.resolve(FORMATTED) + " is damaged");
+        }
+        return Optional.of(value);
     }
 
     /** Formats the only voter of a new log with a dynamic quorum. */

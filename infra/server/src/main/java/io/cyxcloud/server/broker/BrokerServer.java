@@ -4,7 +4,6 @@ import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.server.access.ClusterTls;
-import io.cyxcloud.server.access.RoleAuthorizer;
 import io.cyxcloud.server.config.ByteSize;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
@@ -228,8 +227,6 @@ public final class BrokerServer implements AutoCloseable {
                                 replica.internal(), replica.controller(), replica.external()),
                         "controller.quorum.bootstrap.servers",
                         String.join(",", replica.controllers()),
-                        RoleAuthorizer.REFUSED_NAMES,
-                        String.join(",", replica.refusedNames()),
                         "broker.rack",
                         replica.name()));
         properties.putAll(REPLICA_FAILOVER);

@@ -14,7 +14,6 @@ import java.util.List;
  * @param external advertised to other clients, which cannot resolve the cluster's names
  * @param controllers {@code host:port} of controllers that may know the quorum's leader
  * @param tls a certificate with the broker role
- * @param refusedNames the names in the certificates of removed machines
  */
 public record ReplicaSetting(
         String name,
@@ -25,7 +24,6 @@ public record ReplicaSetting(
         Address external,
         List<String> controllers,
         TlsFiles tls,
-        List<String> refusedNames,
         ByteSize segmentSize) {
     /** A host name or IP address, and a port. */
     public record Address(String host, int port) {
@@ -38,6 +36,5 @@ public record ReplicaSetting(
 
     public ReplicaSetting {
         controllers = List.copyOf(controllers);
-        refusedNames = List.copyOf(refusedNames);
     }
 }

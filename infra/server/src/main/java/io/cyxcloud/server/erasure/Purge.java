@@ -6,6 +6,7 @@ import io.cyxcloud.events.purge.PurgeState;
 import io.cyxcloud.events.query.MetadataResponse.ErasuresResponse;
 import io.cyxcloud.ingest.pack.PackStore;
 import io.cyxcloud.server.checkpoint.Checkpointer;
+import io.cyxcloud.server.erasure.core.InstanceNames;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -173,7 +174,8 @@ final class Purge implements AutoCloseable {
                 || !agent.isListedIn(state)) {
             return Optional.of("the metadata instances to purge their stores");
         }
-        List<String> names = state.unpurged(storeRequestOffset);
+        List<String> names =
+                state.unpurged(storeRequestOffset).stream().map(InstanceNames::shown).toList();
         return waitIf(
                 !names.isEmpty(),
                 "%s to purge the state stores ('cyxcloud erasures forget' skips an instance whose disk is gone)"

@@ -80,6 +80,15 @@ public final class StorePurgeAgent implements AutoCloseable {
         this.worker = Thread.ofPlatform().daemon().name("store-purge").start(this::work);
     }
 
+    /**
+     * Records that a stopped instance has deleted its stores.
+     *
+     * @throws io.cyxcloud.events.log.LogUnavailableException if the record may not be in the log
+     */
+    public static void forget(EventLog log, String name) throws InterruptedException {
+        var _ = PurgeContext.append(log, new PurgeEvent.InstanceForgotten(name));
+    }
+
     boolean isListedIn(PurgeState current) {
         return current.instances().stream().anyMatch(one -> one.isSameAs(name, directoryId));
     }

@@ -27,7 +27,9 @@ public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
     }
 
     private static boolean isNotController(ILoggingEvent event) {
-        for (IThrowableProxy cause = event.getThrowableProxy(); cause != null; cause = cause.getCause()) {
+        for (IThrowableProxy cause = event.getThrowableProxy();
+                cause != null;
+                cause = cause.getCause()) {
             if (cause.getClassName().equals(NotControllerException.class.getName())) {
                 return true;
             }

@@ -13,12 +13,13 @@ public final class SocketDeadlines {
     /** Closes a socket after a time, unless the returned future has been completed by then. */
     public static CompletableFuture<Boolean> closeAfter(Closeable socket, Duration timeout) {
         CompletableFuture<Boolean> finished = new CompletableFuture<>();
-        var _ = finished.completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .thenAccept(inTime -> {
-                    if (!inTime) {
-                        closeQuietly(socket);
-                    }
-                });
+        var _ =
+                finished.completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                        .thenAccept(inTime -> {
+                            if (!inTime) {
+                                closeQuietly(socket);
+                            }
+                        });
         return finished;
     }
 

@@ -23,6 +23,7 @@ import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.erasure.ErasureTask;
 import io.cyxcloud.server.erasure.StorePurgeAgent;
+import io.cyxcloud.server.erasure.core.InstanceNames;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.metrics.CheckpointMeters;
@@ -79,17 +80,6 @@ final class PlacementRole {
                 config.placement().downtimeMax());
     }
 
-    /**
-     * Returns a unique instance name. It includes the host, because instances on different machines
-     * may use the same port.
-     */
-    private static String name(QueryEndpoint endpoint) {
-        return "placement-"
-                + endpoint.host().replaceAll("[^A-Za-z0-9.-]", "_")
-                + "-"
-                + endpoint.port();
-    }
-
     private static GroupConfig group(CyxConfig config) {
         try {
             return new GroupConfig(
@@ -144,7 +134,7 @@ final class PlacementRole {
         DataFormat.PLACEMENT.require(config.placement().dataDir());
         QueryEndpoint endpoint =
                 new QueryEndpoint(config.placement().host(), config.placement().port());
-        String name = name(endpoint);
+        String name = InstanceNames.of(endpoint.host(), endpoint.port());
         PlacementConfig placementConfig =
                 new PlacementConfig(
                         name,

@@ -38,8 +38,7 @@ public final class StatusJson {
                 .put("usedBytes", status.usedBytes())
                 .put("totalBytes", status.capacityBytes());
         json.set("protection", protection(status.protection()));
-        DiskAdvice.pulling(status)
-                .ifPresent(advice -> json.put("safeToPullDisk", advice.safe()));
+        DiskAdvice.pulling(status).ifPresent(advice -> json.put("safeToPullDisk", advice.safe()));
         RedundancySummary redundancy = status.redundancy();
         if (redundancy == null) {
             json.putNull("redundancy");
@@ -60,10 +59,13 @@ public final class StatusJson {
         if (erasures == null) {
             json.putNull("erasures");
         } else {
-            json.putObject("erasures")
-                    .put("pending", erasures.count())
-                    .put("oldestAgeMs", erasures.ageMs())
-                    .put("waitingFor", erasures.count() == 0 ? "" : erasures.cause());
+            ArrayNode removed =
+                    json.putObject("erasures")
+                            .put("pending", erasures.count())
+                            .put("oldestAgeMs", erasures.ageMs())
+                            .put("waitingFor", erasures.count() == 0 ? "" : erasures.cause())
+                            .putArray("removedMachines");
+            erasures.removedMachines(status.map()).forEach(removed::add);
         }
         ArrayNode alerts = json.putArray("alerts");
         for (Alert alert : status.alerts()) {

@@ -130,7 +130,7 @@ class DeployedQueryTest {
                                         ChunkCoding.of(StorageClass.STANDARD), 9, -1, false, 1, 1)),
                         0),
                 null,
-                new PendingErasures(1, 1_000, 60_000, ""),
+                new PendingErasures(1, 1_000, 60_000, "", List.of()),
                 List.of(),
                 0,
                 0,

@@ -40,7 +40,8 @@ class LogSetupTest {
         Logger changes = logs.getLogger("state.change.logger");
         Logger controller = logs.getLogger("kafka.server.ControllerApis");
 
-        changes.error("Expected partition a-0 with topic id b to exist, but it was missing. Creating...");
+        changes.error(
+                "Expected partition a-0 with topic id b to exist, but it was missing. Creating...");
         changes.error("offline log directory");
         controller.error("election", new CompletionException(new NotControllerException("")));
         controller.error("fault", new IllegalStateException());

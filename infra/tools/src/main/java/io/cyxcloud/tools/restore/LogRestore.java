@@ -99,6 +99,12 @@ public final class LogRestore {
      */
     public Result run(BackupStore root, @Nullable LogId wanted, boolean acceptLoss)
             throws IOException, InterruptedException {
+        return restore(root, plan(root, wanted, acceptLoss));
+    }
+
+    /** Carries out the first half of {@link #run}, which verifies the files and needs no broker. */
+    public RestorePlan plan(BackupStore root, @Nullable LogId wanted, boolean acceptLoss)
+            throws IOException {
         RestorePlan plan = RestorePlanner.choose(root, wanted, progress);
         plan.warnings().forEach(warning -> progress.accept("not used: " + warning));
         if (plan.loss() != null) {
@@ -112,6 +118,12 @@ public final class LogRestore {
             }
             progress.accept(loss);
         }
+        return plan;
+    }
+
+    /** Carries out the second half of {@link #run}. */
+    public Result restore(BackupStore root, RestorePlan plan)
+            throws IOException, InterruptedException {
         long generation =
                 1 + LogBackup.logs(root).stream().mapToLong(LogId::generation).max().orElse(0);
         Map<TopicPartition, Long> starts = startOffsets(root, plan);

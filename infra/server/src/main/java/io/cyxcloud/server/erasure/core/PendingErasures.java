@@ -4,8 +4,12 @@ import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.purge.PurgeState;
 import io.cyxcloud.events.query.MetadataResponse.ErasuresResponse;
+import io.cyxcloud.events.value.AdminStateKind;
+import io.cyxcloud.events.value.ClusterMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * A summary of the erasures whose data may still be on a disk.
@@ -13,8 +17,15 @@ import java.util.Optional;
  * @param ageMs the age of the oldest; 0 if there is none
  * @param deadlineMs the age at which an erasure is overdue
  * @param waitingFor what the running purge waits for; empty if none is running
+ * @param instances the metadata instances that every purge waits for, as {@link
+ *     InstanceNames#shown}
  */
-public record PendingErasures(long count, long ageMs, long deadlineMs, String waitingFor) {
+public record PendingErasures(
+        long count, long ageMs, long deadlineMs, String waitingFor, List<String> instances) {
+    public PendingErasures {
+        instances = List.copyOf(instances);
+    }
+
     /**
      * Summarizes the responses of all object partitions.
      *
@@ -37,7 +48,11 @@ public record PendingErasures(long count, long ageMs, long deadlineMs, String wa
                 count,
                 ageMs,
                 state.instances().isEmpty() ? deadlineMs : state.instances().getLast().deadlineMs(),
-                state.waitingFor());
+                state.waitingFor(),
+                state.instances().stream()
+                        .map(one -> InstanceNames.shown(one.name()))
+                        .sorted()
+                        .toList());
     }
 
     /**
@@ -60,6 +75,18 @@ public record PendingErasures(long count, long ageMs, long deadlineMs, String wa
         return count == 0 || isDue()
                 ? "a metadata instance with log.checkpoints=true to begin the purge"
                 : "the next purge, in %d min".formatted(Math.ceilDiv(dueInMs(), 60_000));
+    }
+
+    /** Returns the removed machines that have not deleted their metadata, and so block purges. */
+    public List<String> removedMachines(ClusterMap map) {
+        Map<String, Boolean> isRemoved =
+                map.nodes().stream()
+                        .collect(
+                                Collectors.toMap(
+                                        node -> node.location().host(),
+                                        node -> node.hasAdminState(AdminStateKind.REMOVED),
+                                        Boolean::logicalAnd));
+        return instances.stream().filter(name -> isRemoved.getOrDefault(name, false)).toList();
     }
 
     public Optional<Alert> alert() {

@@ -2,6 +2,7 @@ package io.cyxcloud.server.machine.core;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +16,10 @@ import java.util.stream.Stream;
  * The machines of a cluster. It is kept outside the log, because a machine needs it to find the
  * log. Copies converge through {@link #merge}.
  *
- * @param logCreated whether the log's first replicas have been formatted; never reset, so that a
- *     machine which has lost its replicas does not start an empty log
+ * @param log never reset, so that a machine which has lost its replicas does not start an empty one
  * @param machines ordered by number, including the removed ones
  */
-public record Roster(UUID cluster, boolean logCreated, List<MachineEntry> machines) {
+public record Roster(UUID cluster, CurrentLog log, List<MachineEntry> machines) {
     /** The end of every stable host name. */
     public static final String DOMAIN = ".cyxcloud.internal";
 
@@ -27,6 +27,7 @@ public record Roster(UUID cluster, boolean logCreated, List<MachineEntry> machin
 
     public Roster {
         requireNonNull(cluster, "cluster");
+        requireNonNull(log, "log");
         machines = machines.stream().sorted(Comparator.comparingInt(MachineEntry::number)).toList();
         if (machines.stream().map(MachineEntry::number).distinct().count() < machines.size()) {
             throw new IllegalArgumentException("a machine number is listed twice");
@@ -35,7 +36,7 @@ public record Roster(UUID cluster, boolean logCreated, List<MachineEntry> machin
 
     /** Returns the roster of a new cluster. */
     public static Roster of(UUID cluster, MachineEntry first) {
-        return new Roster(cluster, false, List.of(first));
+        return new Roster(cluster, CurrentLog.NONE, List.of(first));
     }
 
     /** Returns the first eight hexadecimal digits of the cluster id. */
@@ -70,6 +71,18 @@ public record Roster(UUID cluster, boolean logCreated, List<MachineEntry> machin
                 .toList();
     }
 
+    /** Returns the names of the removed machines and of their disks, as in their certificates. */
+    public List<String> removedNames() {
+        List<String> names = new ArrayList<>();
+        for (MachineEntry machine : machines) {
+            if (machine.state() == MachineState.REMOVED) {
+                names.add(machine.name());
+                machine.disks().forEach(disk -> names.add(machine.nameOf(disk).toString()));
+            }
+        }
+        return names;
+    }
+
     /** Returns {@code host:port} of each member's metadata instance. */
     public List<String> queryEndpoints() {
         return members().stream()
@@ -81,7 +94,7 @@ public record Roster(UUID cluster, boolean logCreated, List<MachineEntry> machin
     public Roster withMachine(MachineEntry machine) {
         return new Roster(
                 cluster,
-                logCreated,
+                log,
                 Stream.concat(
                                 machines.stream().filter(one -> one.number() != machine.number()),
                                 Stream.of(machine))
@@ -93,8 +106,9 @@ public record Roster(UUID cluster, boolean logCreated, List<MachineEntry> machin
         return machine(number).map(change).map(this::withMachine).orElse(this);
     }
 
-    public Roster withLogCreated() {
-        return new Roster(cluster, true, machines);
+    /** Returns the roster with a new log, which replaces the present one. */
+    public Roster withNewLog(String kafkaClusterId) {
+        return new Roster(cluster, new CurrentLog(log.number() + 1, kafkaClusterId), machines);
     }
 
     /**
@@ -112,6 +126,6 @@ public record Roster(UUID cluster, boolean logCreated, List<MachineEntry> machin
         Map<Integer, MachineEntry> all = new TreeMap<>();
         Stream.concat(machines.stream(), other.machines.stream())
                 .forEach(machine -> all.merge(machine.number(), machine, MachineEntry::merge));
-        return new Roster(cluster, logCreated || other.logCreated, List.copyOf(all.values()));
+        return new Roster(cluster, log.max(other.log), List.copyOf(all.values()));
     }
 }

@@ -289,7 +289,8 @@ final class DiskMonitor {
                         mount.fileSystem(),
                         path.toString(),
                         mount.point().toString(),
-                        DiskEntry.NO_LOG_SLOT, 0));
+                        DiskEntry.NO_LOG_SLOT,
+                        0));
     }
 
     private void fill(Bay bay, DiskLabel label, Mount mount) throws IOException {

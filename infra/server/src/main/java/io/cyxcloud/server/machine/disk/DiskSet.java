@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.core.DiskEntry;
+import io.cyxcloud.server.machine.core.DiskState;
+import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.MachineIdentity;
 import io.cyxcloud.server.machine.core.Roster;
 import java.io.IOException;
@@ -18,11 +20,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +68,7 @@ public final class DiskSet implements AutoCloseable {
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Semaphore wakeups = new Semaphore(0);
     private Optional<MachineIdentity> identity = Optional.empty();
+    private Set<UUID> retired = Set.of();
     private volatile @Nullable DiskMonitor monitor;
     private @Nullable Thread thread;
     private volatile boolean isWatching;
@@ -124,6 +129,14 @@ public final class DiskSet implements AutoCloseable {
         if (formatted().isEmpty()) {
             requireAllReadable();
         }
+        Optional<MachineEntry> self =
+                mergedRoster().flatMap(roster -> identity.flatMap(own -> roster.machine(own.id())));
+        retired =
+                self.stream()
+                        .flatMap(machine -> machine.disks().stream())
+                        .filter(disk -> disk.state() == DiskState.RETIRED)
+                        .map(DiskEntry::id)
+                        .collect(Collectors.toUnmodifiableSet());
     }
 
     /** Without a usable disk, an unreadable directory may be all that is left of a machine. */
@@ -170,16 +183,21 @@ public final class DiskSet implements AutoCloseable {
      * @throws OperatorException if none is intact
      */
     public Roster storedRoster() {
-        return formatted().stream()
-                .flatMap(disk -> readRoster(disk).stream())
-                .reduce(Roster::merge)
+        return mergedRoster()
                 .orElseThrow(() ->
                         DiskChecks.reject(
                                 "no disk has an intact cluster/roster.json. Copy it from another"
                                         + " machine of the cluster"));
     }
 
-    static Optional<Roster> readRoster(Disk disk) {
+    private Optional<Roster> mergedRoster() {
+        return formatted().stream()
+                .flatMap(disk -> readRoster(disk).stream())
+                .reduce(Roster::merge);
+    }
+
+    /** Returns a disk's copy of the roster, if it is intact. */
+    public static Optional<Roster> readRoster(Disk disk) {
         try {
             return Optional.of(RosterFile.read(disk.rosterFile()))
                     .filter(roster -> roster.cluster().equals(disk.label().machine().cluster()));
@@ -302,10 +320,12 @@ public final class DiskSet implements AutoCloseable {
                         .start(() -> monitorUntilClosed(eachRound));
     }
 
-    /** Returns the working disks, ordered by number; before activation, the formatted ones. */
+    /** Returns the working disks by number; before activation, all that are not retired. */
     public List<Disk> healthy() {
         DiskMonitor active = monitor;
-        return active == null ? formatted() : active.healthy();
+        return active == null
+                ? formatted().stream().filter(disk -> !retired.contains(disk.id())).toList()
+                : active.healthy();
     }
 
     /** Returns a disk if it is working. */

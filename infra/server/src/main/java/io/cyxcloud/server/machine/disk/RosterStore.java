@@ -1,9 +1,13 @@
 package io.cyxcloud.server.machine.disk;
 
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.tls.TlsSnapshot;
 import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.MachineIdentity;
 import io.cyxcloud.server.machine.core.Roster;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -96,8 +100,18 @@ public final class RosterStore {
         listeners.add(listener);
     }
 
+    /** Writes the roster, and the names that the roles' TLS refuses (D294). */
     public synchronized void copyToRunDirectory() throws IOException {
         RosterFile.write(run.rosterFile(), current);
+        List<String> names = current.removedNames();
+        Path file = run.pki().resolve("ca" + TlsSnapshot.REFUSED);
+        // Each write makes the roles reload their certificates. A removed machine's are stopping.
+        if (!names.isEmpty()
+                && !names.contains(identity.name())
+                && !(Files.exists(file) && Files.readAllLines(file).equals(names))) {
+            DurableFiles.createDirectories(run.pki(), RunDirectory.PRIVATE);
+            DurableFiles.replace(file, String.join("\n", names) + "\n");
+        }
     }
 
     /** Brings one disk's copy up to date. The caller must hold this store's lock. */

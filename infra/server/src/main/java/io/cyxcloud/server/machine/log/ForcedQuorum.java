@@ -121,6 +121,7 @@ public final class ForcedQuorum {
             BrokerDirectory directory = new BrokerDirectory(disk.log());
             int id = directory.nodeId().orElse(-1);
             if (id >= 0
+                    && ForeignReplicas.hasCurrent(disk, roster)
                     && LogLayout.state(roster, id) != DiskState.RETIRED
                     && LogStamps.read(disk) >= LogStamps.recorded(roster, disk)) {
                 try (MetadataLog log = new MetadataLog(directory)) {

@@ -1,10 +1,10 @@
 package io.cyxcloud.server.machine.log;
 
-import io.cyxcloud.server.broker.BrokerDirectory;
 import io.cyxcloud.server.broker.ReplicaServer;
 import io.cyxcloud.server.machine.core.DiskEntry;
 import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.disk.DiskSet;
 import io.cyxcloud.server.machine.log.core.SlotPlanner;
 import java.io.IOException;
 import java.time.Duration;
@@ -132,22 +132,18 @@ final class LocalReplicas {
     }
 
     /** Deletes a disk's log directory in the background, once, unless a replica uses it. */
-    void delete(Disk disk) {
+    void delete(Disk disk, DiskSet.DiskAction deletion) {
         if (!replicas.containsKey(disk.number())) {
             deletions.computeIfAbsent(
-                    disk.number(),
-                    _ ->
-                            Thread.ofVirtual()
-                                    .start(() -> {
-                                        try {
-                                            new BrokerDirectory(disk.log()).delete();
-                                        } catch (IOException | RuntimeException e) {
-                                            LOG.warn(
-                                                    "failed to delete {}: {}",
-                                                    disk.log(),
-                                                    e.toString());
-                                        }
-                                    }));
+                    disk.number(), _ -> Thread.startVirtualThread(() -> attempt(deletion, disk)));
+        }
+    }
+
+    private static void attempt(DiskSet.DiskAction deletion, Disk disk) {
+        try {
+            deletion.run(disk);
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("failed to delete {}: {}", disk.log(), e.toString());
         }
     }
 

@@ -5,7 +5,6 @@ import io.cyxcloud.server.broker.ReplicaSetting;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.core.DiskEntry;
 import io.cyxcloud.server.machine.core.MachineEntry;
-import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.disk.DiskSet;
 import io.cyxcloud.server.machine.disk.RosterStore;
@@ -40,20 +39,19 @@ final class LogDirectories {
                                                         + " to continue"));
         int slot = chosen.map(DiskEntry::logSlot).orElse(0);
         roster.updateSelf(self -> self.withDisk(disk.number(), entry -> entry.withLogSlot(slot)));
-        if (!isFormatted(disk)) {
+        if (new BrokerDirectory(disk.log()).nodeId().isEmpty()) {
             formatFirstVoter(disk, slot, roster);
         }
-        var _ = roster.update(Roster::withLogCreated);
+        recordLog(disk, roster);
     }
 
     /** Replaces a log of which this machine has no replica left with an empty one. */
     static void createEmpty(DiskSet disks, RosterStore roster) throws IOException {
         for (Disk disk : disks.healthy()) {
-            if (isFormatted(disk)) {
-                throw new OperatorException(
-                        "%s still has a replica of the log. Move it away on all machines first"
-                                .formatted(disk.log()));
+            if (ForeignReplicas.hasCurrent(disk, roster.current())) {
+                throw new OperatorException(disk.log() + " still has a replica of the log");
             }
+            ForeignReplicas.setAside(disk, roster.current());
         }
         Disk first = disks.healthy().getFirst();
         roster.updateSelf(self -> {
@@ -65,13 +63,15 @@ final class LogDirectories {
             return next;
         });
         formatFirstVoter(first, 0, roster);
+        recordLog(first, roster);
     }
 
     /** Throws OperatorException if no machine can have a replica, instead of waiting for ever. */
     static void requireReplica(DiskSet disks, RosterStore roster) {
         List<Disk> healthy = disks.healthy();
         if (roster.current().members().size() == 1
-                && healthy.stream().noneMatch(LogDirectories::isFormatted)) {
+                && healthy.stream()
+                        .noneMatch(disk -> ForeignReplicas.hasCurrent(disk, roster.current()))) {
             throw new OperatorException(
                     "none of the disks has a replica of the log. Add the missing disks to the"
                             + " command, or restore the log with 'cyxcloud log recover'");
@@ -85,13 +85,9 @@ final class LogDirectories {
         }
     }
 
-    /** A directory that cannot be read counts as formatted. Its replica reports the error. */
-    private static boolean isFormatted(Disk disk) {
-        try {
-            return new BrokerDirectory(disk.log()).nodeId().isPresent();
-        } catch (IOException e) {
-            return true;
-        }
+    private static void recordLog(Disk disk, RosterStore roster) throws IOException {
+        String id = new BrokerDirectory(disk.log()).clusterId().orElseThrow();
+        var _ = roster.update(now -> now.withNewLog(id));
     }
 
     private static void formatFirstVoter(Disk disk, int slot, RosterStore roster)

@@ -5,8 +5,8 @@ import io.cyxcloud.server.broker.ReplicaServer;
 import io.cyxcloud.server.broker.ReplicaSetting;
 import io.cyxcloud.server.broker.ReplicaSetting.Address;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.machine.core.CurrentLog;
 import io.cyxcloud.server.machine.core.MachineEntry;
-import io.cyxcloud.server.machine.core.MachineState;
 import io.cyxcloud.server.machine.core.PortBlock;
 import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.disk.Disk;
@@ -17,12 +17,12 @@ import io.cyxcloud.server.machine.log.core.LogState;
 import io.cyxcloud.server.machine.log.core.SlotPlanner;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +50,7 @@ public final class LogReplicas implements AutoCloseable {
     private static final long DOWN_CHECK_MS = 5_000;
 
     private static final Duration STOP_MAX = Duration.ofSeconds(6);
+    private static final Duration DRAINED_STOP_MAX = Duration.ofSeconds(30);
 
     private final CyxConfig config;
     private final TlsFiles tls;
@@ -60,6 +61,7 @@ public final class LogReplicas implements AutoCloseable {
     private final LogStateReader states = new LogStateReader();
     private final LogReconciler reconciler = new LogReconciler(this::newAdmin);
     private final LogStamps stamps;
+    private final Map<Disk, Object> deletionLocks = new ConcurrentHashMap<>();
     private final Semaphore changes = new Semaphore(0);
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread =
@@ -90,7 +92,7 @@ public final class LogReplicas implements AutoCloseable {
     public static LogReplicas start(
             CyxConfig config, TlsFiles tls, DiskSet disks, RosterStore roster, String bindAddress)
             throws IOException {
-        if (!roster.current().logCreated() && roster.identity().number() == 1) {
+        if (roster.current().log().equals(CurrentLog.NONE) && roster.identity().number() == 1) {
             LogDirectories.createFirst(disks, roster);
         }
         LogDirectories.requireReplica(disks, roster);
@@ -147,6 +149,21 @@ public final class LogReplicas implements AutoCloseable {
         return log.get().topics().isEmpty() && voterCount < quota
                 ? Optional.of("the log has %d of %d replicas".formatted(voterCount, quota))
                 : Optional.empty();
+    }
+
+    /**
+     * Deletes what the log has left on a drained disk, once its replica has stopped.
+     *
+     * @throws IOException if the replica does not stop within 30 s
+     */
+    public void deleteDrained(Disk disk) throws IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + DRAINED_STOP_MAX.toNanos();
+        for (Replica replica : replicas.all()) {
+            if (replica.disk().equals(disk) && !replica.awaitStopped(deadlineNs)) {
+                throw new IOException("the log replica on " + disk + " has not stopped");
+            }
+        }
+        deleteDirectory(disk);
     }
 
     /** Stops the replicas cleanly. It waits about 30 s at most for a disk that hangs. */
@@ -268,7 +285,7 @@ public final class LogReplicas implements AutoCloseable {
         }
         working.stream()
                 .filter(disk -> plan.obsolete().contains(disk.number()))
-                .forEach(replicas::delete);
+                .forEach(disk -> replicas.delete(disk, this::deleteDirectory));
         // A controller reads its bootstrap list once, and the quorum may be on newer machines.
         List<String> controllers = LogAddresses.controllers(current);
         replicas.all().stream()
@@ -300,27 +317,14 @@ public final class LogReplicas implements AutoCloseable {
                         new Address(self.address(), ports.logExternal(slot)),
                         LogAddresses.controllers(roster.current()),
                         tls,
-                        removedNames(),
                         config.broker().segmentSize());
-        return new Replica(
-                disk,
-                slot,
-                setting,
-                this::newAdmin,
-                () -> LogStamps.recorded(roster.current(), disk),
-                changes::release);
+        return new Replica(disk, slot, setting, this::newAdmin, roster::current, changes::release);
     }
 
-    /** A machine that was declared lost may still run, even with a quorum of its own (D240). */
-    private List<String> removedNames() {
-        List<String> names = new ArrayList<>();
-        for (MachineEntry machine : roster.current().machines()) {
-            if (machine.state() == MachineState.REMOVED) {
-                names.add(machine.name());
-                machine.disks().forEach(disk -> names.add(machine.nameOf(disk).toString()));
-            }
+    private void deleteDirectory(Disk disk) throws IOException {
+        synchronized (deletionLocks.computeIfAbsent(disk, _ -> new Object())) {
+            ForeignReplicas.discard(disk, roster.current());
         }
-        return names;
     }
 
     private LogAdmin newAdmin() {

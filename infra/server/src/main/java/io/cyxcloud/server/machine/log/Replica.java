@@ -3,6 +3,7 @@ package io.cyxcloud.server.machine.log;
 import io.cyxcloud.server.broker.BrokerDirectory;
 import io.cyxcloud.server.broker.ReplicaServer;
 import io.cyxcloud.server.broker.ReplicaSetting;
+import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.log.core.BrokerIds;
 import io.cyxcloud.server.machine.log.core.LogLayout;
@@ -14,7 +15,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,7 +39,7 @@ final class Replica implements ReplicaServer.Owner {
     private final int slot;
     private final ReplicaSetting setting;
     private final Supplier<LogAdmin> admins;
-    private final LongSupplier recordedStamp;
+    private final Supplier<Roster> roster;
     private final Runnable onChange;
     private final Thread starter;
     private final CountDownLatch stopRequested = new CountDownLatch(1);
@@ -57,13 +57,13 @@ final class Replica implements ReplicaServer.Owner {
             int slot,
             ReplicaSetting setting,
             Supplier<LogAdmin> admins,
-            LongSupplier recordedStamp,
+            Supplier<Roster> roster,
             Runnable onChange) {
         this.disk = disk;
         this.slot = slot;
         this.setting = setting;
         this.admins = admins;
-        this.recordedStamp = recordedStamp;
+        this.roster = roster;
         this.onChange = onChange;
         this.starter = thread("start").unstarted(this::run);
     }
@@ -106,7 +106,7 @@ final class Replica implements ReplicaServer.Owner {
 
     /** Returns whether a roster that arrived after the start has revealed a rollback. */
     boolean isRolledBack() {
-        return recordedStamp.getAsLong() > stamp;
+        return recordedStamp() > stamp;
     }
 
     boolean isStopping() {
@@ -173,12 +173,17 @@ final class Replica implements ReplicaServer.Owner {
         return LogLayout.minInSync(voters);
     }
 
+    private long recordedStamp() {
+        return LogStamps.recorded(roster.get(), disk);
+    }
+
     private void run() {
         try {
+            ForeignReplicas.setAside(disk, roster.get());
             BrokerDirectory directory = new BrokerDirectory(disk.log());
             if (directory.nodeId().isEmpty()) {
                 join(directory, false);
-            } else if (LogStamps.read(disk) < recordedStamp.getAsLong()) {
+            } else if (LogStamps.read(disk) < recordedStamp()) {
                 LOG.error(
                         "the log replica on {} was rolled back and is not used. It is copied again"
                                 + " once the other replicas serve the log",
@@ -209,15 +214,18 @@ final class Replica implements ReplicaServer.Owner {
                     continue; // old records are better than none
                 }
                 LogAdmin.Members members = admin.members();
+                if (!members.clusterId().equals(roster.get().log().kafkaClusterId())) {
+                    continue; // this machine or the responding one has yet to learn of a new log
+                }
                 int id =
                         BrokerIds.unused(disk.name(), members.brokerIds())
                                 .orElseThrow(
                                         () -> new IOException("all of its broker ids are in use"));
                 if (!isStopping()) {
                     LogDirectories.requirePresent(disk);
-                    directory.delete();
+                    ForeignReplicas.discard(disk, roster.get());
                     directory.formatObserver(members.clusterId(), id);
-                    LogStamps.write(disk, recordedStamp.getAsLong());
+                    LogStamps.write(disk, recordedStamp());
                 }
                 return;
             } catch (ExecutionException e) {

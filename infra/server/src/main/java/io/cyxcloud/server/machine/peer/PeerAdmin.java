@@ -99,6 +99,16 @@ public final class PeerAdmin {
         var _ = call(machine, PeerCall.CHANGE_DISK, new DiskChange(disk, state));
     }
 
+    /** Makes a drained machine stop its roles and delete its metadata. It must be removed next. */
+    public void leave(MachineEntry machine) {
+        var _ = call(machine, PeerCall.LEAVE, true);
+    }
+
+    /** Retires a drained disk, and deletes the metadata and the keys on it. */
+    public void retire(MachineEntry machine, int disk) {
+        var _ = call(machine, PeerCall.RETIRE, disk);
+    }
+
     /**
      * Runs an edit on a private copy of the shared files, and returns its result once the cluster
      * has committed the changed files.

@@ -63,6 +63,14 @@ record PeerCall<Q, R>(String name, Caller caller, Class<Q> request, Class<R> res
     static final PeerCall<DiskChange, Boolean> CHANGE_DISK =
             new PeerCall<>("change-disk", Caller.OPERATOR, DiskChange.class, Boolean.class);
 
+    /** See {@link Departures#leave}. */
+    static final PeerCall<Boolean, Boolean> LEAVE =
+            new PeerCall<>("leave", Caller.OPERATOR, Boolean.class, Boolean.class);
+
+    /** See {@link Departures#retire}. */
+    static final PeerCall<Integer, Boolean> RETIRE =
+            new PeerCall<>("retire", Caller.OPERATOR, Integer.class, Boolean.class);
+
     static final PeerCall<Gossip, Gossip> EXCHANGE =
             new PeerCall<>("exchange", Caller.MACHINE, Gossip.class, Gossip.class);
 

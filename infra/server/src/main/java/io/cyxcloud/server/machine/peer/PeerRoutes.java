@@ -48,7 +48,7 @@ final class PeerRoutes {
         this.clock = clock;
     }
 
-    List<Route<?, ?>> all() {
+    List<Route<?, ?>> all(Departures departures) {
         return List.of(
                 new Route<>(PeerCall.JOIN, this::join),
                 new Route<>(PeerCall.ROSTER, _ -> roster.current()),
@@ -56,6 +56,18 @@ final class PeerRoutes {
                 new Route<>(PeerCall.EDIT, this::edit),
                 new Route<>(PeerCall.CHANGE_MACHINE, this::changeMachine),
                 new Route<>(PeerCall.CHANGE_DISK, this::changeDisk),
+                new Route<>(
+                        PeerCall.LEAVE,
+                        _ -> {
+                            departures.leave();
+                            return true;
+                        }),
+                new Route<>(
+                        PeerCall.RETIRE,
+                        disk -> {
+                            departures.retire(disk);
+                            return true;
+                        }),
                 new Route<>(PeerCall.EXCHANGE, local::merge),
                 new Route<>(PeerCall.VOTE, local::vote),
                 new Route<>(

@@ -149,7 +149,8 @@ final class PeerServer implements AutoCloseable {
 
     private void serve(Socket socket) {
         CompletableFuture<Boolean> read = SocketDeadlines.closeAfter(socket, PeerClient.LOCAL_WORK);
-        CompletableFuture<Boolean> written = SocketDeadlines.closeAfter(socket, PeerClient.CLUSTER_WORK);
+        CompletableFuture<Boolean> written =
+                SocketDeadlines.closeAfter(socket, PeerClient.CLUSTER_WORK);
         try (socket) {
             socket.setTcpNoDelay(true);
             SSLSocket tls = sockets.secure(socket, false);

@@ -3,6 +3,7 @@ package io.cyxcloud.server.machine.peer;
 import io.cyxcloud.server.config.ServerConfig;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.core.MachineEntry;
+import io.cyxcloud.server.machine.core.MachineIdentity;
 import io.cyxcloud.server.machine.core.MachineState;
 import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.disk.RosterStore;
@@ -42,12 +43,17 @@ public final class PeerService implements AutoCloseable {
     private final Semaphore wakeups = new Semaphore(0);
     private volatile boolean closed;
 
-    private PeerService(ServerConfig config, RosterStore roster, SharedFiles files, Clock clock)
+    private PeerService(
+            ServerConfig config,
+            RosterStore roster,
+            SharedFiles files,
+            Departures departures,
+            Clock clock)
             throws IOException {
         this.config = config;
         this.roster = roster;
         this.files = files;
-        requireMember();
+        requireMember(roster.current(), roster.identity());
         PeerSockets sockets =
                 PeerSockets.of(files.certificate(PeerSockets.identityOf(roster.self().number())));
         this.local = new LocalPeer(roster, files, new PeerClient(sockets));
@@ -62,7 +68,7 @@ public final class PeerService implements AutoCloseable {
                                 : new InetSocketAddress(OwnAddress.parse(config.address()), port),
                         sockets,
                         number -> isRemoved(roster.current(), number),
-                        new PeerRoutes(roster, local, agreement, clock).all());
+                        new PeerRoutes(roster, local, agreement, clock).all(departures));
     }
 
     /**
@@ -73,9 +79,13 @@ public final class PeerService implements AutoCloseable {
      * @throws OperatorException if this machine has been removed, or its port is in use
      */
     public static PeerService start(
-            ServerConfig config, RosterStore roster, SharedFiles files, Consumer<String> fatal)
+            ServerConfig config,
+            RosterStore roster,
+            SharedFiles files,
+            Departures departures,
+            Consumer<String> fatal)
             throws IOException {
-        return start(config, roster, files, fatal, Clock.systemUTC());
+        return start(config, roster, files, departures, fatal, Clock.systemUTC());
     }
 
     /** Starts with the clock by which join tokens expire. */
@@ -83,16 +93,17 @@ public final class PeerService implements AutoCloseable {
             ServerConfig config,
             RosterStore roster,
             SharedFiles files,
+            Departures departures,
             Consumer<String> fatal,
             Clock clock)
             throws IOException {
-        PeerService service = new PeerService(config, roster, files, clock);
+        PeerService service = new PeerService(config, roster, files, departures, clock);
         try {
             roster.listen(_ -> service.onChange());
             files.listen(service::onChange);
             service.links.wake();
             service.links.awaitFirstAttempts(PeerClient.LOCAL_WORK);
-            service.requireMember();
+            requireMember(roster.current(), roster.identity());
             service.completePendingVote();
             Thread.ofVirtual().name("peer-maintenance").start(() -> service.maintain(fatal));
             return service;
@@ -145,7 +156,7 @@ public final class PeerService implements AutoCloseable {
         long renewalNs = System.nanoTime() + RENEWAL_PERIOD.toNanos();
         while (!closed) {
             if (isRemoved(roster.current(), local.number())) {
-                fatal.accept(removalMessage());
+                fatal.accept(removalMessage(roster.identity()));
                 return;
             }
             boolean isWatching =
@@ -205,15 +216,16 @@ public final class PeerService implements AutoCloseable {
         }
     }
 
-    private void requireMember() {
-        if (isRemoved(roster.current(), roster.identity().number())) {
-            throw new OperatorException(removalMessage());
+    /** Throws {@link OperatorException} if a machine has been removed. */
+    public static void requireMember(Roster roster, MachineIdentity machine) {
+        if (isRemoved(roster, machine.number())) {
+            throw new OperatorException(removalMessage(machine));
         }
     }
 
-    private String removalMessage() {
+    private static String removalMessage(MachineIdentity machine) {
         return "this machine, %s, has been removed from the cluster. To use it again, empty its directories and join with a new token"
-                .formatted(roster.identity().name());
+                .formatted(machine.name());
     }
 
     private static boolean isRemoved(Roster roster, int number) {

@@ -146,7 +146,9 @@ final class PeerSockets {
             chain[0].checkValidity();
             try {
                 PeerIdentity peer = PeerIdentity.of(chain[0]);
-                if (peer.role() != PeerRole.OPERATOR || (own != null && own.isRevoked(chain[0]))) {
+                // A removed machine may connect, to learn of its removal. PeerServer refuses it.
+                if (peer.role() != PeerRole.OPERATOR
+                        || (own != null && own.isOnRevocationList(chain[0]))) {
                     throw new CertificateException(peer + " is revoked or not an operator");
                 }
             } catch (ShardException e) {

@@ -30,7 +30,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -50,6 +52,7 @@ public final class SharedFiles {
     private final DiskSet disks;
     private final LocalCertificates certificates;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final Set<Disk> keyless = ConcurrentHashMap.newKeySet();
     private volatile Ledger ledger;
 
     private SharedFiles(RunDirectory run, DiskSet disks, Ledger ledger) {
@@ -146,6 +149,19 @@ public final class SharedFiles {
         certificates.renew();
     }
 
+    /** Deletes a disk's copy durably, and writes no other to it. Its roster stays. */
+    public synchronized void deleteKeys(Disk disk) throws IOException {
+        keyless.add(disk);
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(disk.shared())) {
+            for (Path entry : entries) {
+                if (!entry.equals(disk.rosterFile())) {
+                    DirectoryTree.delete(entry);
+                }
+            }
+        }
+        DurableFiles.sync(disk.shared());
+    }
+
     LocalCertificates certificates() {
         return certificates;
     }
@@ -167,7 +183,7 @@ public final class SharedFiles {
             if (next.equals(ledger)) {
                 return next;
             }
-            disks.writeToAll(disk -> write(disk.shared(), next));
+            disks.writeToAll(disk -> store(disk, next));
             write(run.shared(), next);
             ledger = next;
         }
@@ -196,9 +212,15 @@ public final class SharedFiles {
     private synchronized void refreshDisks() {
         Ledger current = ledger;
         try {
-            disks.writeToAll(disk -> write(disk.shared(), current));
+            disks.writeToAll(disk -> store(disk, current));
         } catch (IOException e) {
             LOG.warn("failed to copy the shared files to the disks: {}", e.toString());
+        }
+    }
+
+    private void store(Disk disk, Ledger next) throws IOException {
+        if (!keyless.contains(disk)) {
+            write(disk.shared(), next);
         }
     }
 

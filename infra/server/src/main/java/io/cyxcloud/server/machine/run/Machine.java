@@ -11,7 +11,10 @@ import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.erasure.StorePurgeAgent;
+import io.cyxcloud.server.erasure.core.InstanceNames;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.CurrentLog;
 import io.cyxcloud.server.machine.core.DiskEntry;
 import io.cyxcloud.server.machine.core.DiskState;
 import io.cyxcloud.server.machine.core.MachineEntry;
@@ -19,6 +22,7 @@ import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.disk.RunDirectory;
 import io.cyxcloud.server.machine.disk.ServerInfo;
+import io.cyxcloud.server.machine.log.ForeignReplicas;
 import io.cyxcloud.server.machine.log.LogReplicas;
 import io.cyxcloud.server.machine.peer.PeerService;
 import io.cyxcloud.server.pki.RootCredentials;
@@ -70,6 +74,7 @@ public final class Machine implements AutoCloseable {
     private final CloseableStack parts = new CloseableStack();
     private final CloseableStack logUsers = new CloseableStack();
     private final StartupWatch startup;
+    private final Departure departure;
     private volatile @Nullable MachineRoles roles;
     private @Nullable ProcessContext context;
     private int disklessRounds;
@@ -113,6 +118,7 @@ public final class Machine implements AutoCloseable {
         this.files = parts.add(files);
         this.report = report;
         this.onFailure = onFailure;
+        this.departure = new Departure(files, onFailure);
         String host = MachineFiles.listenHost(config);
         int s3Port = config.gateway().port();
         PortChoice.requireFree(MachineFiles.gatewayHost(options, config), s3Port, "--port");
@@ -148,6 +154,7 @@ public final class Machine implements AutoCloseable {
         LogReplicas replicas = startLog(shared);
         var _ = parts.<AutoCloseable>add(this::stopRoles);
         LocalRoles process = logUsers.add(new LocalRoles("server", shared, startup, onFailure));
+        stopOnNewLog();
         process.expect(List.of(RoleKind.GATEWAY.command()));
         announce();
         files.disks().watch(this::onRound);
@@ -168,6 +175,7 @@ public final class Machine implements AutoCloseable {
         files.roster().listen(_ -> started.update());
         files.disks().listen(started);
         started.update();
+        departure.attach(new Parts(started, replicas, connected));
         startup.await(() -> retireNodes(connected));
         started.awaitWritable(CONSOLE_DELAY_MAX);
     }
@@ -182,8 +190,19 @@ public final class Machine implements AutoCloseable {
         return plan.shared();
     }
 
-    /** Starts only an empty log, into which a backup can be restored, and deletes the state. */
-    public void startEmptyLog() throws IOException, InterruptedException {
+    /** Throws {@link OperatorException} unless the log may be replaced. Changes nothing. */
+    public void checkRecovery(Recovery recovery) {
+        var _ = recovery.declare(roster());
+        Recovery.requireOthersStopped(roster(), self().number());
+    }
+
+    /**
+     * Removes the lost disks, starts only an empty log, into which a backup can be restored, and
+     * deletes the state.
+     */
+    public void startEmptyLog(Recovery recovery) throws IOException, InterruptedException {
+        checkRecovery(recovery);
+        var _ = files.roster().update(recovery::declare);
         connectToPeers();
         LogReplicas.createEmpty(files.disks(), files.roster());
         for (Disk disk : files.disks().healthy()) {
@@ -231,6 +250,7 @@ public final class Machine implements AutoCloseable {
     /** Describes the directories and known disks that are out of service, one per line. */
     public List<String> diskProblems() {
         List<String> problems = new ArrayList<>(files.disks().problems());
+        files.disks().healthy().forEach(disk -> problems.addAll(ForeignReplicas.warnings(disk)));
         for (DiskEntry disk : self().memberDisks()) {
             if (disk.state() == DiskState.FAILED
                     && !files.disks().directories().contains(Path.of(disk.path()))) {
@@ -263,7 +283,11 @@ public final class Machine implements AutoCloseable {
         PeerService peers =
                 parts.add(
                         PeerService.start(
-                                config.server(), files.roster(), files.shared(), onFailure));
+                                config.server(),
+                                files.roster(),
+                                files.shared(),
+                                departure,
+                                onFailure));
         Optional<RootCredentials> root = ServerEnvironment.rootCredentials(options.environment());
         try {
             if (root.isPresent()) {
@@ -285,6 +309,18 @@ public final class Machine implements AutoCloseable {
                         config.server().address().isEmpty()
                                 ? ""
                                 : MachineFiles.listenHost(config)));
+    }
+
+    /** The roles' clients and stores must not carry anything from one log into another. */
+    private void stopOnNewLog() {
+        CurrentLog first = roster().log();
+        files.roster()
+                .listen(next -> {
+                    if (!first.equals(CurrentLog.NONE) && !next.log().equals(first)) {
+                        onFailure.accept(
+                                "'cyxcloud log recover' has replaced the log on another machine. Start this server again");
+                    }
+                });
     }
 
     private Optional<String> retireNodes(ProcessContext connected) {
@@ -356,6 +392,37 @@ public final class Machine implements AutoCloseable {
     @Override
     public void close() {
         files.disks().stopWatching();
+        departure.finish();
         parts.close();
+    }
+
+    private final class Parts implements Departure.Parts {
+        private final MachineRoles running;
+        private final LogReplicas replicas;
+        private final ProcessContext connected;
+
+        Parts(MachineRoles running, LogReplicas replicas, ProcessContext connected) {
+            this.running = running;
+            this.replicas = replicas;
+            this.connected = connected;
+        }
+
+        @Override
+        public void stopRoles() {
+            running.close();
+        }
+
+        @Override
+        public void release(Disk disk) throws IOException, InterruptedException {
+            running.awaitStateMoved();
+            replicas.deleteDrained(disk);
+        }
+
+        @Override
+        public void forgetInstance() throws InterruptedException {
+            StorePurgeAgent.forget(
+                    connected.foregroundLog(),
+                    InstanceNames.of(roster().host(self().number()), self().ports().metadata()));
+        }
     }
 }

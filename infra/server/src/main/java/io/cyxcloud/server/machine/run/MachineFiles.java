@@ -13,6 +13,7 @@ import io.cyxcloud.server.machine.disk.RosterStore;
 import io.cyxcloud.server.machine.disk.RunDirectory;
 import io.cyxcloud.server.machine.peer.Joiner;
 import io.cyxcloud.server.machine.peer.OwnAddress;
+import io.cyxcloud.server.machine.peer.PeerService;
 import io.cyxcloud.server.machine.peer.SharedFiles;
 import io.cyxcloud.server.machine.peer.StableNames;
 import io.cyxcloud.server.pki.RootCredentials;
@@ -86,6 +87,11 @@ record MachineFiles(
             throws IOException {
         Roster stored = disks.storedRoster();
         MachineEntry self = stored.machine(identity.number()).orElseThrow();
+        PeerService.requireMember(stored, identity);
+        if (disks.healthy().isEmpty()) {
+            throw new OperatorException(
+                    "all listed disks have been removed from the cluster. List the machine's other disks, or empty these to use them again");
+        }
         if (!options.joinToken().isEmpty()) {
             Joiner.requireSameCluster(options.joinToken(), identity.cluster());
         }

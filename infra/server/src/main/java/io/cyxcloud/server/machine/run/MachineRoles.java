@@ -37,6 +37,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MachineRoles.class);
     private static final Duration UNWRITABLE_CHECK_PERIOD = Duration.ofMillis(500);
     private static final Duration STOP_STAGE_TIMEOUT = Duration.ofSeconds(7);
+    private static final Duration STATE_MOVE_TIMEOUT = Duration.ofSeconds(20);
 
     private final MachinePlan plan;
     private final DiskSet disks;
@@ -148,6 +149,17 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                                     .problem(RoleKind.GATEWAY.command())
                                     .map(problem -> "the gateway is not ready: " + problem));
                 });
+    }
+
+    /** Waits up to 20 s until the state stores are closed, or open on a disk that works. */
+    void awaitStateMoved() {
+        List<RoleKeeper> stateful;
+        synchronized (this) {
+            update();
+            stateful = List.of(keeper(RoleKind.PLACEMENT), keeper(RoleKind.REPAIR));
+        }
+        long endNs = System.nanoTime() + STATE_MOVE_TIMEOUT.toNanos();
+        stateful.forEach(role -> role.awaitSettled(Duration.ofNanos(endNs - System.nanoTime())));
     }
 
     /** Starts the roles that a PUT does not need. */

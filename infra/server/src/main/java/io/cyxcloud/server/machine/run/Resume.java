@@ -148,7 +148,7 @@ final class Resume {
         return new OperatorException("--resume %s: %s".formatted(name, reason));
     }
 
-    private static boolean responds(MachineEntry machine) {
+    static boolean responds(MachineEntry machine) {
         try (Socket probe = new Socket()) {
             probe.connect(
                     new InetSocketAddress(machine.address(), machine.ports().peer()),

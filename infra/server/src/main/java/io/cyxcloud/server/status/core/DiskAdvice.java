@@ -32,7 +32,8 @@ public final class DiskAdvice {
         }
         return Optional.of(
                 obstacle(status.map(), status.redundancy(), status.logReplicas(), status.atMs())
-                        .map(why -> new Pulling(false, "Do not pull a working disk now: " + why + "."))
+                        .map(why ->
+                                new Pulling(false, "Do not pull a working disk now: " + why + "."))
                         .orElse(new Pulling(true, "It is safe to replace one disk now.")));
     }
 

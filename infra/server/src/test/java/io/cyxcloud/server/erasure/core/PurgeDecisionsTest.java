@@ -20,6 +20,7 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.server.machine.core.Roster;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -75,6 +76,36 @@ class PurgeDecisionsTest {
         assertThat(RemnantReport.isAwaited(deleting("c"), ClusterMap.EMPTY)).isTrue();
         assertThat(RemnantReport.describe(List.of(deleting("a", "b", "c")), map))
                 .isEqualTo("shards to be deleted on b (down), a");
+    }
+
+    @Test
+    void aRemovedMachineIsNamedUntilItsInstanceIsForgotten() {
+        PurgeState state = PurgeState.INITIAL;
+        for (String machine : List.of("m1", "m2", "m3")) {
+            String name = InstanceNames.of(machine + ".1f0c9a2e" + Roster.DOMAIN, 17_001);
+            state = state.apply(0, new InstanceReported(name, machine, -1, 7));
+        }
+        var map =
+                new ClusterMap(
+                        1,
+                        List.of(
+                                disk("m1-d1", true),
+                                disk("m1-d2", false),
+                                disk("m2-d1", true),
+                                disk("m4-d1", true)));
+
+        assertThat(PendingErasures.of(List.of(), state, 0, 0).removedMachines(map))
+                .containsExactly("m2");
+    }
+
+    private static NodeInfo disk(String id, boolean isRemoved) {
+        return new NodeInfo(
+                new NodeId(id),
+                new NodeLocation("dc", "rack", id.substring(0, 2), ""),
+                new NodeEndpoint(id, 1),
+                1,
+                isRemoved ? NodeHealth.OFFLINE : NodeHealth.HEALTHY,
+                isRemoved ? new AdminState(AdminStateKind.REMOVED, 1, 0, 0) : null);
     }
 
     private static PendingErasures pending(long ageMs) {

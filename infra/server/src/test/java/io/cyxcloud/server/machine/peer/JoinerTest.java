@@ -10,6 +10,7 @@ import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.peer.core.Ledger;
 import io.cyxcloud.server.machine.peer.core.SharedState;
 import io.cyxcloud.server.pki.CertificateAuthority;
+import io.cyxcloud.server.process.SocketDeadlines;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -80,7 +81,7 @@ class JoinerTest {
             }
             assertThat(first.admin().roster().members()).hasSize(1);
         } finally {
-            idle.forEach(PeerFrame::closeQuietly);
+            idle.forEach(SocketDeadlines::closeQuietly);
         }
     }
 

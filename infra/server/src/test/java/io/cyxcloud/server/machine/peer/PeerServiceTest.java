@@ -110,6 +110,9 @@ class PeerServiceTest {
                         () -> first.admin().setState(first.store().self(), 1, MachineState.REMOVED))
                 .hasMessageContaining("through another machine");
 
+        second.admin().retire(first.store().self(), 2);
+        second.admin().leave(first.store().self());
+        assertThat(first.departures).containsExactly("disk 2", "machine");
         first.admin().setState(second.store().self(), 1, MachineState.REMOVED);
         assertThat(first.fatal).succeedsWithin(BOUND).asString().contains("has been removed");
         assertThat(second.invite()).isNotEmpty();

@@ -23,11 +23,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** A machine with two real disks and the peer API, but without roles. */
-final class TestMachine implements AutoCloseable {
+final class TestMachine implements AutoCloseable, Departures {
     static final PortBlock PORTS = new PortBlock(16_321);
     static final RootCredentials ROOT = new RootCredentials("access", "secret");
 
@@ -35,6 +36,7 @@ final class TestMachine implements AutoCloseable {
 
     final CompletableFuture<String> fatal = new CompletableFuture<>();
     final Path home;
+    final List<String> departures = new CopyOnWriteArrayList<>();
 
     /** Each machine has its own loopback address, so the port is free. */
     String address = newAddress();
@@ -113,7 +115,7 @@ final class TestMachine implements AutoCloseable {
                         .set("server.peers", String.join(",", peers), "test")
                         .load()
                         .server();
-        service = PeerService.start(config, store(), files(), fatal::complete, clock);
+        service = PeerService.start(config, store(), files(), this, fatal::complete, clock);
         run().announce(ServerInfo.ofThisProcess(identity, address, "", List.of()));
         return this;
     }
@@ -158,6 +160,16 @@ final class TestMachine implements AutoCloseable {
 
     private DiskSet disks() {
         return requireNonNull(disks);
+    }
+
+    @Override
+    public void leave() {
+        departures.add("machine");
+    }
+
+    @Override
+    public void retire(int disk) {
+        departures.add("disk " + disk);
     }
 
     @Override

@@ -97,7 +97,7 @@ public record SharedState(
         return roster.merge(
                 new Roster(
                         roster.cluster(),
-                        false,
+                        roster.log(),
                         admissions.stream().map(Admission::machine).toList()));
     }
 

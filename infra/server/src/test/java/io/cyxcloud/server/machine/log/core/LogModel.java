@@ -81,7 +81,8 @@ final class LogModel {
                                             "fs" + number,
                                             "",
                                             "",
-                                            -1, 0));
+                                            -1,
+                                            0));
                         });
     }
 

@@ -1,0 +1,83 @@
+package io.cyxcloud.server.machine.log;
+
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.server.broker.BrokerDirectory;
+import io.cyxcloud.server.machine.core.Roster;
+import io.cyxcloud.server.machine.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the replicas of a log that {@code log recover} has replaced. They may hold acknowledged
+ * writes that the backup lacked, so only the operator deletes them (D292). Blocking; the replica
+ * must not be running.
+ */
+public final class ForeignReplicas {
+    private static final Logger LOG = LoggerFactory.getLogger(ForeignReplicas.class);
+    private static final String SUFFIX = ".set-aside-";
+
+    private ForeignReplicas() {}
+
+    /** Returns whether a disk has a replica of the current log, or one that cannot be read. */
+    public static boolean hasCurrent(Disk disk, Roster roster) {
+        try {
+            return new BrokerDirectory(disk.log()).clusterId().isPresent()
+                    && !isForeign(disk, roster);
+        } catch (IOException e) {
+            return true; // its replica reports the error
+        }
+    }
+
+    /** Describes the replicas that were set aside on a disk, one per line. */
+    public static List<String> warnings(Disk disk) {
+        return Stream.ofNullable(disk.log().resolveSibling(".").toFile().list())
+                .flatMap(Arrays::stream)
+                .filter(name -> name.contains(SUFFIX))
+                .sorted()
+                .map(name -> describe(disk.log().resolveSibling(name)))
+                .toList();
+    }
+
+    /** Renames a disk's replica if it belongs to another log. */
+    static void setAside(Disk disk, Roster roster) throws IOException {
+        if (isForeign(disk, roster)) {
+            int number = 1;
+            while (Files.exists(aside(disk, number))) {
+                number++;
+            }
+            DurableFiles.move(disk.log(), aside(disk, number));
+            LOG.error("{}", describe(aside(disk, number)));
+        }
+    }
+
+    /** Deletes a disk's replica if it belongs to the current log, and otherwise sets it aside. */
+    static void discard(Disk disk, Roster roster) throws IOException {
+        setAside(disk, roster);
+        new BrokerDirectory(disk.log()).delete();
+    }
+
+    private static boolean isForeign(Disk disk, Roster roster) throws IOException {
+        return new BrokerDirectory(disk.log())
+                .clusterId()
+                .filter(id -> !id.equals(roster.log().kafkaClusterId()))
+                .isPresent();
+    }
+
+    private static Path aside(Disk disk, int number) {
+        return disk.log().resolveSibling(disk.name() + SUFFIX + number);
+    }
+
+    private static String describe(Path directory) {
+        return directory
+                + " is a replica of the log from before 'log recover', and is not used. If writes after"
+                + " the recovery point are missing, run 'cyxcloud salvage' within"
+                + " placement.unplacedRetention. Erasures do not reach it: delete it when you no"
+                + " longer need it";
+    }
+}
