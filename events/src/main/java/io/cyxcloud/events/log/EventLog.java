@@ -82,6 +82,7 @@ public final class EventLog implements AutoCloseable {
     private final KafkaProducer<byte[], byte[]> producer;
     private final @Nullable GroupCommit groupCommit;
     private final RecordTimes times;
+    private final AppendProgress progress = new AppendProgress();
     private final Map<Topic<?>, AvroCodec<?>> codecs = new ConcurrentHashMap<>();
 
     public EventLog(KafkaAccess kafka, String clientId, Limits limits) {
@@ -178,6 +179,12 @@ public final class EventLog implements AutoCloseable {
         } catch (org.apache.kafka.common.KafkaException e) {
             done.completeExceptionally(unavailable(topic, e));
         }
+        if (groupCommit == null) {
+            progress.began(System.nanoTime());
+            var _ =
+                    done.whenComplete(
+                            (_, failure) -> progress.ended(System.nanoTime(), failure == null));
+        }
         return done;
     }
 
@@ -192,6 +199,14 @@ public final class EventLog implements AutoCloseable {
         } catch (org.apache.kafka.common.KafkaException e) {
             throw unavailable(topic, e);
         }
+    }
+
+    /**
+     * Returns how long appends have been waiting without any acknowledgement. It is always zero
+     * with {@link Limits#awaited}, whose callers see their own timeouts.
+     */
+    public Duration stall() {
+        return progress.stall(System.nanoTime());
     }
 
     /** Returns a lookup for record timestamps on the same brokers. */

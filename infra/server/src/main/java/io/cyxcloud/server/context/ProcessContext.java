@@ -56,7 +56,7 @@ public final class ProcessContext implements AutoCloseable {
     private final CloseableStack opened = new CloseableStack();
     private final LocalNodes localNodes = new LocalNodes();
     private @Nullable EventLog foregroundLog;
-    private @Nullable EventLog backgroundLog;
+    private volatile @Nullable EventLog backgroundLog;
     private @Nullable ClusterView cluster;
     private @Nullable EventLogHeartbeats heartbeats;
     private @Nullable NetThreads netThreads;
@@ -185,6 +185,12 @@ public final class ProcessContext implements AutoCloseable {
             cluster = opened.add(new ClusterView(kafka));
         }
         return cluster;
+    }
+
+    /** Returns the {@link EventLog#stall} of the background log; zero if no role uses it. */
+    public Duration logStall() {
+        EventLog log = backgroundLog;
+        return log == null ? Duration.ZERO : log.stall();
     }
 
     /** Returns the publisher of node heartbeats. */

@@ -75,7 +75,10 @@ final class GatewayRole {
 
     private static final Duration IDENTITIES_DEADLINE = Duration.ofSeconds(10);
 
-    private record Listening(S3Gateway gateway, DataPath path) {}
+    /** Longer than a failover of the log. */
+    private static final Duration LOG_STALL_MAX = Duration.ofSeconds(10);
+
+    private record Listening(S3Gateway gateway, DataPath path, BrokerDiskGate gate) {}
 
     private GatewayRole() {}
 
@@ -120,6 +123,7 @@ final class GatewayRole {
                                     RoleKind.GATEWAY.command(),
                                     () ->
                                             writeProblem(started.path().writer())
+                                                    .or(() -> logProblem(context, started.gate()))
                                                     .or(() -> readinessProblem(metadata))));
             return parts;
         } catch (UncheckedIOException e) {
@@ -205,7 +209,7 @@ final class GatewayRole {
                                 probes(config, context.healthChecks(), metadata)));
         GatewayMeters.watch(parts.add(context.meters()), listening);
         GatewayMeters.watch(parts.add(context.meters()), path);
-        return new Listening(listening, path);
+        return new Listening(listening, path, gate);
     }
 
     private static Probes probes(CyxConfig config, HealthChecks health, Metadata metadata) {
@@ -278,6 +282,19 @@ final class GatewayRole {
         } catch (IngestException e) {
             return Optional.of("cannot store objects: " + e.getMessage());
         }
+    }
+
+    /**
+     * The cluster map cannot show that the log accepts no writes, because it changes through the
+     * log. The heartbeats of this process's nodes reveal it, also on an idle cluster.
+     */
+    private static Optional<String> logProblem(ProcessContext context, BrokerDiskGate gate) {
+        if (gate.isFull()) {
+            return Optional.of("a disk of the log is full");
+        }
+        return context.logStall().compareTo(LOG_STALL_MAX) > 0
+                ? Optional.of("the log does not accept writes")
+                : Optional.empty();
     }
 
     /** Checks the metadata service, without which almost every request fails with 503. */

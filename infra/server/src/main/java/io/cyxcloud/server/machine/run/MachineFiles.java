@@ -5,6 +5,7 @@ import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.core.DiskEntry;
 import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.MachineIdentity;
+import io.cyxcloud.server.machine.core.MachineState;
 import io.cyxcloud.server.machine.core.PortBlock;
 import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.disk.DiskSet;
@@ -21,6 +22,7 @@ import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -129,7 +131,15 @@ record MachineFiles(
                         .orElseGet(() ->
                                 PortChoice.choose(s3Port, port -> PortChoice.isFree(host, port)));
         requireFreePorts(config, ports, List.of());
-        UUID id = disks.reserveMachineId(rememberedDisks(options.environment()));
+        List<Remembered> remembered = remembered(options.environment());
+        if (options.joinToken().isEmpty()) {
+            remembered.forEach(machine -> machine.requireAbandoned(disks.directories()));
+        }
+        UUID id =
+                disks.reserveMachineId(
+                        remembered.stream()
+                                .flatMap(machine -> machine.self().memberDisks().stream())
+                                .toList());
         RunDirectory run = RunDirectory.create(options.environment(), id);
         String address = config.server().address();
         Roster roster;
@@ -181,19 +191,36 @@ record MachineFiles(
         PortChoice.requireFree(listenHost(config), ports, disks);
     }
 
-    /** When all disks are unmounted, only an earlier run directory knows that they were mounted. */
-    private static List<DiskEntry> rememberedDisks(Map<String, String> environment) {
-        List<DiskEntry> disks = new ArrayList<>();
+    /** A machine that has run on this host. */
+    private record Remembered(Roster roster, MachineEntry self) {
+        /** Keeps a machine that has lost all disks from serving an empty cluster at its address. */
+        void requireAbandoned(List<Path> directories) {
+            if (self.state() != MachineState.REMOVED
+                    && self.memberDisks().stream()
+                            .anyMatch(disk -> directories.contains(Path.of(disk.path())))
+                    && roster.members().stream()
+                            .anyMatch(other -> !other.equals(self) && Resume.responds(other))) {
+                throw new OperatorException(
+                        "the directories are empty, but were the disks of %1$s, whose cluster is still running. Mount them, or remove %1$s with 'cyxcloud machine remove --lost %1$s' on another machine and start this one with --join. No data was changed"
+                                .formatted(self.name()));
+            }
+        }
+    }
+
+    /** When all disks are empty, only an earlier run directory knows what they were. */
+    private static List<Remembered> remembered(Map<String, String> environment) {
+        List<Remembered> machines = new ArrayList<>();
         for (RunDirectory run : RunDirectory.all(environment)) {
             try {
-                RosterFile.read(run.rosterFile()).machines().stream()
+                Roster roster = RosterFile.read(run.rosterFile());
+                roster.machines().stream()
                         .filter(machine -> run.root().endsWith(machine.id().toString()))
-                        .forEach(machine -> disks.addAll(machine.memberDisks()));
+                        .forEach(machine -> machines.add(new Remembered(roster, machine)));
             } catch (IOException e) {
                 LOG.debug("cannot read {}", run.rosterFile(), e);
             }
         }
-        return disks;
+        return machines;
     }
 
     /** Removes the keys from the run directory, and unlocks the disks. */
