@@ -60,17 +60,22 @@ public final class LoggedSchemas implements SchemaSource {
      * @throws RegistryUnavailableException if the brokers do not respond, or the schemas would
      *     exceed {@link #BYTES_MAX}
      */
-    public synchronized int publish(SchemaBundle bundle) {
+    public int publish(SchemaBundle bundle) {
+        return publish(bundle, BYTES_MAX);
+    }
+
+    /** Like {@link #publish(SchemaBundle)}, with another limit than {@link #BYTES_MAX}. */
+    public synchronized int publish(SchemaBundle bundle, long bytesMax) {
         read();
         List<Schema> missing =
                 bundle.schemas().stream()
                         .filter(schema -> !known.containsKey(SchemaBundle.idOf(schema)))
                         .toList();
         long addedBytes = missing.stream().mapToLong(schema -> sizeBytes(schema.toString())).sum();
-        if (addedBytes > 0 && loggedBytes + addedBytes > BYTES_MAX) {
+        if (addedBytes > 0 && loggedBytes + addedBytes > bytesMax) {
             throw new RegistryUnavailableException(
                     "%s has reached its limit of %d MiB. Delete the topic, and run 'cyxcloud topics create' with the newest release"
-                            .formatted(Topics.SCHEMAS, BYTES_MAX >> 20),
+                            .formatted(Topics.SCHEMAS, bytesMax >> 20),
                     new IllegalStateException(loggedBytes + " bytes are in the log"));
         }
         try (EventLog log = new EventLog(kafka, "cyxcloud-schemas", EventLog.Limits.LOW_LATENCY)) {

@@ -145,7 +145,11 @@ final class UserReport {
                             ": delete them first ('cyxcloud user key list NAME',"
                                     + " 'cyxcloud user policy list NAME', 'cyxcloud user group"
                                     + " list')";
-                    case LIMIT_EXCEEDED -> ", which is the limit: delete one first";
+                    // The rejection of a full log has its own advice.
+                    case LIMIT_EXCEEDED ->
+                            rejected.detail().contains("cyxcloud user log-limit")
+                                    ? ""
+                                    : ", which is the limit: delete one first";
                     case INVALID_INPUT -> "";
                 };
     }

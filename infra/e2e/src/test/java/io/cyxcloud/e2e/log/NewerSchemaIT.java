@@ -22,6 +22,7 @@ import io.cyxcloud.testkit.cluster.TestBroker;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -59,7 +60,7 @@ class NewerSchemaIT {
         AvroCodec<ChunkEvent> codec =
                 new AvroCodec<>(ChunkEvent.class, "io.cyxcloud.events.avro", bundle);
         LoggedSchemas schemas = new LoggedSchemas(kafka);
-        assertThat(schemas.publish(bundle)).isEqualTo(bundle.size());
+        assertPublishesOnlyWithinTheLimit(schemas, bundle);
         assertThat(new LoggedSchemas(kafka).publish(bundle)).as("again").isZero();
         bundle.setFallbackSources(List.of(schemas));
 
@@ -89,6 +90,27 @@ class NewerSchemaIT {
                 .untilAsserted(() -> assertThat(codec.decode(written)).isEqualTo(EVENT));
         assertThatThrownBy(() -> AvroCodec.strict(ChunkEvent.class).decode(written))
                 .isInstanceOf(UnknownSchemaException.class);
+    }
+
+    /** The limit counts what the topic already holds. A rejected release appends nothing. */
+    private void assertPublishesOnlyWithinTheLimit(LoggedSchemas schemas, SchemaBundle bundle) {
+        String earlier = Schema.createEnum("Earlier", null, "test", List.of("A")).toString();
+        try (EventLog log = new EventLog(kafka, "earlier", EventLog.Limits.LOW_LATENCY)) {
+            log.append(Topics.SCHEMAS, RecordKeys.ofText("Earlier"), new SchemaAdded(earlier))
+                    .join();
+        }
+        long sizeBytes =
+                earlier.length()
+                        + bundle.schemas().stream()
+                                .mapToLong(schema ->
+                                        schema.toString().getBytes(StandardCharsets.UTF_8).length)
+                                .sum();
+        assertThat(sizeBytes).as("one release").isLessThan(LoggedSchemas.BYTES_MAX / 10);
+
+        assertThatThrownBy(() -> schemas.publish(bundle, sizeBytes - 1))
+                .hasMessageContainingAll("has reached its limit", "cyxcloud topics create");
+        assertThat(schemas.publish(bundle, sizeBytes)).isEqualTo(bundle.size());
+        assertThat(schemas.publish(bundle, 0)).as("a full topic that lacks nothing").isZero();
     }
 
     private static GenericRecord read(byte[] record, SchemaBundle bundle) throws IOException {

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.e2e.support.GarbageChecker;
 import io.cyxcloud.e2e.support.VerifyRunner;
+import io.cyxcloud.events.integrity.IntegrityEvent.LogDiverged;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileStarted;
+import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.EventTail;
+import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.topic.RecordKeys;
@@ -30,6 +33,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -197,14 +201,29 @@ class LostTailIT {
     @Order(5)
     @Tag("long")
     void anInterruptedReconciliationIsFinishedAtStartupAndDeletionResumes() throws Exception {
+        long interruptedAt;
         try (EventLog log = new EventLog(kafka(), "test", EventLog.Limits.LOW_LATENCY)) {
-            log.append(Topics.LOG_INTEGRITY, RecordKeys.ofText("test"), new ReconcileStarted(4, 0))
+            byte[] key = RecordKeys.ofText("test");
+            // Findings of a superseded generation have no effect, but fill the topic.
+            CompletableFuture.allOf(
+                            Stream.generate(() ->
+                                            log.append(
+                                                    Topics.LOG_INTEGRITY,
+                                                    key,
+                                                    new LogDiverged(0, "late", 0)))
+                                    .limit(IntegrityState.RECORDS_KEPT + 100)
+                                    .toArray(CompletableFuture<?>[]::new))
                     .get();
+            interruptedAt =
+                    log.append(Topics.LOG_INTEGRITY, key, new ReconcileStarted(4, 0))
+                            .get()
+                            .offset();
         }
         cluster.close();
         startCluster();
 
         awaitHealthy();
+        assertIntegrityTopicIsTruncated(interruptedAt);
         GarbageChecker garbage = new GarbageChecker(kafka());
         await("old and lost versions to be deleted").until(garbage::isCollected);
         garbage.assertNothingLiveWasDeleted();
@@ -248,6 +267,23 @@ class LostTailIT {
         String export = data.resolve("export").toString();
         assertThat(run(0, "log", "export", "--to", export)).contains("copying checkpoint");
         assertThat(Commands.output("log", "verify", "--from", export)).contains("a checkpoint");
+    }
+
+    private void assertIntegrityTopicIsTruncated(long interruptedAt) {
+        List<Long> offsets = new ArrayList<>();
+        List<Long> starts = new ArrayList<>();
+        read(
+                Topics.LOG_INTEGRITY,
+                (at, _, event) -> {
+                    offsets.add(at.offset());
+                    if (event instanceof ReconcileStarted started && started.generation() == 5) {
+                        starts.add(at.offset());
+                    }
+                });
+        assertThat(starts).hasSize(1);
+        assertThat(offsets.getFirst() + IntegrityState.RECORDS_KEPT)
+                .isBetween(interruptedAt + 1, starts.getFirst());
+        assertThat(IntegrityView.read(kafka())).isEqualTo(new IntegrityState(5, false, null));
     }
 
     private void assertStateEqualsReplay() throws Exception {
