@@ -63,6 +63,11 @@ final class BucketStorageFold {
             case ObjectDeleted deleted -> {
                 byte[] object = RecordKeys.ofObject(deleted.bucket(), deleted.key());
                 setSize(deleted.bucket(), row(VERSION, object, deleted.sequence()), 0, atMs);
+                // The next version may reuse the sequence, and need not be the null version.
+                byte[] known = row(NULL_SEQUENCE, object, 0);
+                if (deleted.sequence() > 0 && sizes.get(known) == deleted.sequence()) {
+                    sizes.put(known, 0);
+                }
             }
             case PartCommitted(var bucket, _, var upload, var part) -> {
                 byte[] max = row(PART_NUMBER_MAX, bytes(upload), 0);

@@ -7,6 +7,7 @@ import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
+import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.node.NodeEvent;
@@ -44,9 +45,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -80,11 +84,11 @@ final class RandomUsage {
     private final Map<BucketId, Map<List<Object>, Long>> held = new HashMap<>();
 
     private final Map<List<Object>, Long> nullSequences = new HashMap<>();
+    private final Map<List<Object>, NavigableSet<Long>> sequences = new HashMap<>();
     private final Map<NodeId, Map<ShardId, Long>> shards = new HashMap<>();
     private final Set<NodeId> down = new HashSet<>();
     private final Map<Cell, Sum> sums = new HashMap<>();
     private long nowMs = FIRST.beginMs() - 2 * Day.LENGTH_MS;
-    private long sequence;
 
     final List<TimedEvent> ownerEvents = new ArrayList<>();
     final List<List<TimedEvent>> partitions = new ArrayList<>();
@@ -273,9 +277,10 @@ final class RandomUsage {
         Map<ShardId, Long> of = shards.computeIfAbsent(node, _ -> new HashMap<>());
         int size = 1 + random.nextInt(100_000);
         ShardEvent event =
-                switch (random.nextInt(4)) {
+                switch (random.nextInt(6)) {
                     case 0 -> new ShardDeleted(shard, node, nowMs);
                     case 1 -> new ShardMissing(shard, node, "reader", nowMs);
+                    case 2 -> new ShardRetired(shard, node, nowMs);
                     default -> new ShardStored(shard, node, size, Bytes.EMPTY, nowMs);
                 };
         if (event instanceof ShardStored) {
@@ -298,7 +303,10 @@ final class RandomUsage {
         long size = 1L + random.nextInt(1_000_000);
         boolean neverVersioned = bucket.value().getLeastSignificantBits() % 2 == 0;
         boolean isNull = neverVersioned || random.nextBoolean();
-        long number = neverVersioned ? 0 : ++sequence;
+        NavigableSet<Long> used =
+                sequences.computeIfAbsent(List.of(bucket, key), _ -> new TreeSet<>());
+        // As in the decider, the sequence of a deleted newest version is used again.
+        long number = neverVersioned ? 0 : used.isEmpty() ? 1 : used.last() + 1;
         List<Object> nullVersion = List.of(key);
         switch (random.nextInt(6)) {
             case 0, 1 -> {
@@ -345,9 +353,13 @@ final class RandomUsage {
     }
 
     private void noteNull(BucketId bucket, String key, long number, boolean isNull) {
-        if (isNull) {
-            nullSequences.put(List.of(bucket, key), number);
+        NavigableSet<Long> used =
+                Objects.requireNonNull(sequences.get(List.<Object>of(bucket, key)));
+        Long replaced = isNull ? nullSequences.put(List.of(bucket, key), number) : null;
+        if (replaced != null) {
+            used.remove(replaced);
         }
+        used.add(number);
     }
 
     private void delete(int partition, BucketId bucket, String key, Map<List<Object>, Long> of) {
@@ -361,7 +373,9 @@ final class RandomUsage {
         long number =
                 gone.getLast() instanceof Long sequenceOf
                         ? sequenceOf
-                        : nullSequences.getOrDefault(List.<Object>of(bucket, key), 0L);
+                        : Objects.requireNonNull(
+                                nullSequences.remove(List.<Object>of(bucket, key)));
+        Objects.requireNonNull(sequences.get(List.<Object>of(bucket, key))).remove(number);
         add(partition, new ObjectDeleted(bucket, key, new VersionId(id()), nowMs, number));
     }
 
