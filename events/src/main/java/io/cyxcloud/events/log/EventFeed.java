@@ -182,6 +182,24 @@ public final class EventFeed implements AutoCloseable {
         return this;
     }
 
+    /**
+     * Passes the baselines of the topics that start at time 0 to the sink, and moves the feed
+     * behind them. Call it before any other record is read.
+     */
+    public void drainBaselines(Baselines baselines, Sink sink) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        times.forEach((partition, sinceMs) -> {
+            if (sinceMs == 0 && baselines.end(partition) > 0) {
+                baselines.read(
+                        partition, records -> records.forEach(record -> deliver(record, sink)));
+                offsets.put(partition, baselines.end(partition));
+            } else {
+                offsets.put(partition, reader.position(partition));
+            }
+        });
+        reader.seek(offsets);
+    }
+
     private int partitionCount(Topic<?> topic) {
         return reader.partitions(topic.name()).size();
     }

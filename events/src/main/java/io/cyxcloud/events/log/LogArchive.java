@@ -22,8 +22,24 @@ public interface LogArchive {
      *
      * @param to exclusive
      * @param sinceMs skips segments whose records are all older, Unix ms; 0 for any segment
+     * @param baselineEnd selects a segment of the {@link Baseline} with this end; 0 for one with
+     *     all records
      */
-    record Query(Topic<?> topic, int partition, long from, long to, long sinceMs) {}
+    record Query(
+            Topic<?> topic, int partition, long from, long to, long sinceMs, long baselineEnd) {
+        public Query(Topic<?> topic, int partition, long from, long to, long sinceMs) {
+            this(topic, partition, from, to, sinceMs, 0);
+        }
+    }
+
+    /**
+     * Replaces the expired records of a partition. It has those that still described state at its
+     * end, with their offsets and timestamps. See {@link Baselines}.
+     *
+     * @param end the offset after the expired records
+     * @param latestMs the greatest timestamp of the expired records, Unix ms
+     */
+    record Baseline(long end, long latestMs) {}
 
     /**
      * All committed records of a partition in a range of offsets. There may be none.
@@ -49,4 +65,11 @@ public interface LogArchive {
      * @throws IOException if the archive is unavailable or the segment is damaged
      */
     Optional<Segment> find(Query query) throws IOException;
+
+    /**
+     * Returns a partition's newest baseline; empty if it has none.
+     *
+     * @throws IOException if the archive is unavailable
+     */
+    Optional<Baseline> baseline(Topic<?> topic, int partition) throws IOException;
 }

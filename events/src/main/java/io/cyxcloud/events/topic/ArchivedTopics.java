@@ -39,6 +39,21 @@ public final class ArchivedTopics {
                     Topics.USAGE_EVENTS,
                     Topics.SETTLEMENT_EVENTS);
 
+    /**
+     * The topics whose expired records are replaced by their {@link Compaction}. That of the access
+     * log is empty, and only has the time up to which requests have expired.
+     *
+     * <p>Readers look up baselines in this order. A release leaves its baseline only after the
+     * placement has left its own, so they never get a placement without its release.
+     */
+    public static final List<Topic<?>> WITH_BASELINE =
+            List.of(
+                    Topics.OBJECT_EVENTS,
+                    Topics.SHARD_EVENTS,
+                    Topics.CHUNK_EVENTS,
+                    Topics.PLACEMENTS,
+                    Topics.ACCESS_LOG);
+
     private ArchivedTopics() {}
 
     /** Returns the archived topic with this name, with or without the {@link TopicPrefix}. */
@@ -49,6 +64,6 @@ public final class ArchivedTopics {
 
     /** Returns whether the topic's archived records are subject to the archive's retention. */
     public static boolean expires(Topic<?> topic) {
-        return !NEVER_EXPIRING.contains(topic);
+        return ALL.contains(topic) && !NEVER_EXPIRING.contains(topic);
     }
 }

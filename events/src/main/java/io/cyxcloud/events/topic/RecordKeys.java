@@ -76,7 +76,7 @@ public final class RecordKeys {
         return Integer.remainderUnsigned(tail, partitionCount);
     }
 
-    private static byte[] bytes(UUID id) {
+    static byte[] bytes(UUID id) {
         return ByteBuffer.allocate(16)
                 .putLong(id.getMostSignificantBits())
                 .putLong(id.getLeastSignificantBits())

@@ -6,6 +6,8 @@ import io.cyxcloud.billing.usage.core.NodeAvailability;
 import io.cyxcloud.billing.usage.core.UsageFold;
 import io.cyxcloud.billing.usage.core.UsageStatement;
 import io.cyxcloud.events.bucket.BucketEvent;
+import io.cyxcloud.events.log.ArchiveUnavailableException;
+import io.cyxcloud.events.log.Baselines;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogGapException;
@@ -16,6 +18,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,8 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Computes usage statements from the log. It reads from the beginning, because data stored today
- * may have been written years ago, and refuses to work without those records. Blocking; not
- * thread-safe.
+ * may have been written years ago. {@link Baselines} take the place of expired records, and give
+ * the exact stored bytes for any day after those. Blocking; not thread-safe.
  */
 public final class UsageLog {
     /**
@@ -38,6 +41,9 @@ public final class UsageLog {
     public record Derived(List<UsageStatement> statements, Map<String, List<Long>> ends) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(UsageLog.class);
+
+    /** An attempt is repeated if a baseline is replaced while it runs. */
+    private static final int ATTEMPTS_MAX = 3;
 
     private final KafkaAccess kafka;
 
@@ -57,20 +63,75 @@ public final class UsageLog {
         return firstMs[0] == Long.MAX_VALUE ? Optional.empty() : Optional.of(Day.of(firstMs[0]));
     }
 
+    /** Returns the first day of which no record has expired; 1970-01-01 if none has at all. */
+    public Day firstKeptDay() {
+        return firstKeptDay(baselines());
+    }
+
+    private static Day firstKeptDay(Baselines baselines) {
+        return Day.of(baselines.completeSinceMs() + Day.LENGTH_MS - 1);
+    }
+
+    private Baselines baselines() {
+        return Baselines.find(
+                kafka, List.of(Topics.OBJECT_EVENTS, Topics.SHARD_EVENTS, Topics.ACCESS_LOG));
+    }
+
+    private static void requireKept(DayRange days, Baselines baselines) {
+        if (days.first().beginMs() < baselines.completeSinceMs()) {
+            throw new OperatorException(
+                    ("cannot compute the usage of %s: events before %s have expired (see"
+                                    + " log.archiveRetention). The first day that can be computed is"
+                                    + " %s, and 'usage close' continues there. The statements of"
+                                    + " closed days are not affected")
+                            .formatted(
+                                    days.first(),
+                                    Instant.ofEpochMilli(baselines.completeSinceMs()),
+                                    firstKeptDay(baselines)));
+        }
+    }
+
     /**
      * Folds the log into statements.
      *
      * @param until the end offsets of an earlier statement to reproduce, or null for the current
      *     end offsets
+     * @throws OperatorException if records of the first day have expired, or earlier ones are lost
      */
     public Derived derive(DayRange days, @Nullable Map<String, List<Long>> until)
+            throws IOException {
+        Baselines baselines = baselines();
+        for (int attempt = 1; ; attempt++) {
+            requireKept(days, baselines);
+            try {
+                Derived derived = fold(days, until, baselines);
+                requireKept(days, baselines()); // Requests may have expired during the fold.
+                return derived;
+            } catch (LogGapException | ArchiveUnavailableException e) {
+                Baselines before = baselines;
+                baselines = baselines();
+                if (attempt == ATTEMPTS_MAX || baselines.equals(before)) {
+                    throw new OperatorException(
+                            "cannot compute usage: %s. The statements of closed days are not affected"
+                                    .formatted(e.getMessage()),
+                            e);
+                }
+            }
+        }
+    }
+
+    private Derived fold(
+            DayRange days, @Nullable Map<String, List<Long>> until, Baselines baselines)
             throws IOException {
         EventFeed uses = uses(days);
         EventFeed owners = owners();
         try (DiskSizes sizes = new DiskSizes()) {
             Map<String, List<Long>> ends = until == null ? endOffsets(uses, owners) : until;
             for (Topic<?> topic : uses.incompleteTopics()) {
-                if (topic.retention() == TopicRetention.DAYS) {
+                // A baseline proves that the expired requests precede the first day.
+                if (topic.retention() == TopicRetention.DAYS
+                        && baselines.partitions().stream()
+                                .noneMatch(partition -> partition.topic().equals(topic.name()))) {
                     LOG.warn(
                             "requests since {} may be undercounted: the oldest records of {} have expired",
                             days.first(),
@@ -91,14 +152,10 @@ public final class UsageLog {
                         }
                     });
             UsageFold fold = new UsageFold(days, buckets, nodes, sizes);
-            uses.drain(ends, entry -> fold.apply(entry.value(), entry.timestampMs()));
+            EventFeed.Sink sink = entry -> fold.apply(entry.value(), entry.timestampMs());
+            uses.drainBaselines(baselines, sink);
+            uses.drain(ends, sink);
             return new Derived(fold.statements(), ends);
-        } catch (LogGapException e) {
-            throw new OperatorException(
-                    "cannot compute usage, which needs all object and shard events: "
-                            + e.getMessage()
-                            + ". The statements of closed days are not affected",
-                    e);
         } finally {
             uses.closeIdle();
             owners.closeIdle();

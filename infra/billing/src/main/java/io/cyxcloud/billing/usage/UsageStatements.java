@@ -18,6 +18,7 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
 import java.time.YearMonth;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -59,13 +60,22 @@ public final class UsageStatements {
 
     /**
      * Returns the oldest completed days that are not closed (at most 62), or empty if there are
-     * none.
+     * none. Days that have {@link #expired} are skipped.
      */
     public Optional<DayRange> due(long nowMs) {
         Day last = Day.of(nowMs - CLOSE_DELAY_MS).plus(-1);
         return firstOpen()
+                .map(day -> Collections.max(List.of(day, log.firstKeptDay())))
                 .filter(day -> day.compareTo(last) <= 0)
                 .map(day -> DayRange.of(day, earlier(last, day.plus(DAYS_MAX - 1))));
+    }
+
+    /** Returns the days after the last closed one that can no longer be computed. */
+    public Optional<DayRange> expired() {
+        Day kept = log.firstKeptDay();
+        return firstOpen()
+                .filter(day -> day.compareTo(kept) < 0)
+                .map(day -> new DayRange(day, kept.beginMs()));
     }
 
     private static Day earlier(Day a, Day b) {

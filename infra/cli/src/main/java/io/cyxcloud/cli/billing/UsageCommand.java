@@ -2,6 +2,7 @@ package io.cyxcloud.cli.billing;
 
 import io.cyxcloud.billing.usage.UsageStatements;
 import io.cyxcloud.billing.usage.core.ClosedDays;
+import io.cyxcloud.billing.usage.core.DayRange;
 import io.cyxcloud.billing.usage.core.StatementMatch;
 import io.cyxcloud.billing.usage.core.UsageStatement;
 import io.cyxcloud.cli.options.BrokerOptions;
@@ -184,7 +185,8 @@ public final class UsageCommand implements Callable<Integer> {
 
     private int closeDue(UsageStatements statements) throws IOException {
         long nowMs = System.currentTimeMillis();
-        if (statements.due(nowMs).isEmpty()) {
+        DayRange expired = statements.expired().orElse(null);
+        if (expired == null && statements.due(nowMs).isEmpty()) {
             print("all completed days are already closed\n");
             return 0;
         }
@@ -192,6 +194,12 @@ public final class UsageCommand implements Callable<Integer> {
                 nowMs,
                 closed ->
                         print(closed.day() + " closed: " + closed.lines().size() + " accounts\n"));
+        if (expired != null) {
+            throw new OperatorException(
+                    ("the days from %s to %s cannot be closed, because their events have expired."
+                                    + " Close each day sooner, or raise log.archiveRetention")
+                            .formatted(expired.first(), Day.of(expired.endMs() - 1)));
+        }
         return 0;
     }
 

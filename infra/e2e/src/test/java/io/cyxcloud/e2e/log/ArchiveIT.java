@@ -6,9 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.billing.usage.UsageLog;
+import io.cyxcloud.billing.usage.UsageStatements;
+import io.cyxcloud.billing.usage.core.ClosedDays;
 import io.cyxcloud.billing.usage.core.DayRange;
+import io.cyxcloud.billing.usage.core.UsageStatement;
+import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileFinished;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileStarted;
+import io.cyxcloud.events.log.Baselines;
 import io.cyxcloud.events.log.ConsumerLoop;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.EventLog;
@@ -30,6 +35,8 @@ import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.usage.AccountKind;
+import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
@@ -45,6 +52,7 @@ import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.client.routing.RemoteArchive;
 import io.cyxcloud.placement.query.ArchiveEndpoint;
 import io.cyxcloud.placement.query.QueryServer;
+import io.cyxcloud.server.archive.ArchiveExpiry;
 import io.cyxcloud.server.archive.ArchiveReaders;
 import io.cyxcloud.server.archive.ArchiveWriter;
 import io.cyxcloud.server.archive.FileArchive;
@@ -58,6 +66,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +97,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ArchiveIT {
     private static final String SECRET = "confidential";
     private static final byte[] KEY = {1};
+    private static final BucketId BUCKET = new BucketId(new UUID(2, 2));
     private static final Duration RETENTION = Duration.ofMillis(1);
 
     /** More than one file holds. */
@@ -123,7 +133,7 @@ class ArchiveIT {
         long end = COMMIT_COUNT + 1;
 
         // The writer dies after its first file, and its successor continues from there.
-        var dying = new ArchiveWriter(kafka, new FailingAfterCreate(store()), RETENTION);
+        var dying = new ArchiveWriter(kafka, new FailingAfterCreate(store()));
         assertThatThrownBy(() -> dying.archive(Map.of(events, end))).hasMessage("killed");
         assertThat(store().list("")).hasSize(1);
         assertThat(writer().archive(Map.of(events, end)))
@@ -146,10 +156,27 @@ class ArchiveIT {
                         }
                     });
         }
-        assertServedByRole();
-        assertThat(deriveUsage().statements()).hasSize(1);
+        assertServedByRole(0);
+        append(
+                Topics.BUCKET_EVENTS,
+                1,
+                _ ->
+                        new BucketCreated(
+                                new CommandId(new UUID(3, 3)), "b", BUCKET, "owner", "", 1, false));
+        Day today = Day.of(System.currentTimeMillis());
+        assertUsage(today.plus(1));
+        assertThat(usage(today.plus(-2)).lines()).isEmpty();
 
         assertExpires(end);
+        assertServedByRole(end);
+        assertUsage(today.plus(1));
+        assertThatThrownBy(() -> usage(today.plus(-2)))
+                .isInstanceOf(OperatorException.class)
+                .hasMessageContainingAll(
+                        "log.archiveRetention",
+                        "events before "
+                                + Instant.ofEpochMilli(baselines(history()).completeSinceMs()));
+        assertClosingSkipsExpiredDays();
     }
 
     private void assertReadsAcross(long end) {
@@ -203,14 +230,43 @@ class ArchiveIT {
         return entries;
     }
 
-    private void assertServedByRole() throws Exception {
+    /** Each key has one version of one byte. The first key was overwritten in Kafka. */
+    private void assertUsage(Day day) throws IOException {
+        assertThat(usage(day).lines())
+                .containsExactly(
+                        new AccountUsage(AccountKind.TENANT, "owner", 24L * COMMIT_COUNT, 0, 0));
+    }
+
+    private void assertClosingSkipsExpiredDays() throws IOException {
+        UsageStatements statements = new UsageStatements(history());
+        Day kept = new UsageLog(history()).firstKeptDay();
+        long laterMs = kept.plus(3).beginMs();
+        assertThat(statements.due(laterMs)).contains(DayRange.of(kept, kept.plus(1)));
+        // The bucket can have been created just after the midnight that ends the expired day.
+        assertThat(statements.expired().map(DayRange::endMs).orElse(kept.beginMs()))
+                .isEqualTo(kept.beginMs());
+
+        statements.closeDue(laterMs, _ -> {});
+
+        assertThat(statements.expired()).isEmpty();
+        ClosedDays closed = statements.read(kept.plus(1)::equals);
+        assertThat(closed.statements())
+                .containsExactly(statements.recompute(closed.end(kept.plus(1)).orElseThrow()));
+    }
+
+    private static Baselines baselines(KafkaAccess access) {
+        return Baselines.find(access, List.of(Topics.OBJECT_EVENTS));
+    }
+
+    /** Reads a segment of the archive, or of the baseline with this end if that is not 0. */
+    private void assertServedByRole(long end) throws Exception {
         TestAuthority authority =
-                new TestAuthority(Files.createDirectory(directory.resolve("pki")));
+                new TestAuthority(Files.createDirectory(directory.resolve("pki" + end)));
         var endpoint = new QueryEndpoint("127.0.0.1", TestPorts.next());
         var down = new QueryEndpoint("127.0.0.1", 1);
         TlsFiles projection = authority.issue("projection", "p");
         TlsFiles node = authority.issue("node", "n");
-        Query query = new Query(Topics.OBJECT_EVENTS, 0, 10_001, Long.MAX_VALUE, 0);
+        Query query = new Query(Topics.OBJECT_EVENTS, 0, 10_001, Long.MAX_VALUE, 0, end);
         try (var server =
                         new QueryServer(
                                 endpoint, authority.issue("placement", "m"), new NoMetadata());
@@ -227,6 +283,20 @@ class ArchiveIT {
             assertThat(allowed.find(new Query(Topics.OBJECT_EVENTS, 1, 0, 9, 0))).isEmpty();
             assertThatThrownBy(() -> allowed.find(new Query(Topics.OBJECT_COMMANDS, 0, 0, 9, 0)))
                     .hasMessageContaining("the role projection may not read");
+            assertThat(allowed.baseline(Topics.OBJECT_EVENTS, 1)).isEmpty();
+            if (end > 0) {
+                Baselines remote = baselines(kafka.withArchive(allowed));
+                assertThat(remote.byPartition()).isEqualTo(baselines(history()).byPartition());
+                List<String> values = new ArrayList<>();
+                remote.read(
+                        first(Topics.OBJECT_EVENTS),
+                        records ->
+                                records.forEach(record ->
+                                        values.add(new String(record.value(), ISO_8859_1))));
+                assertThat(values).hasSize(COMMIT_COUNT).noneMatch(value -> value.contains(SECRET));
+            }
+            assertThatThrownBy(() -> denied.baseline(Topics.OBJECT_EVENTS, 0))
+                    .hasMessageContaining("the role node may not read");
             assertThatThrownBy(() -> denied.find(query))
                     .hasMessageContaining("the role node may not read");
         }
@@ -235,17 +305,17 @@ class ArchiveIT {
     private void assertExpires(long end) throws Exception {
         TopicPartition events = first(Topics.OBJECT_EVENTS);
         // A leader's clock alone deletes nothing.
-        assertThat(writer().expire(Long.MAX_VALUE)).isZero();
+        assertThat(expire()).isZero();
         await().atMost(Duration.ofMinutes(1))
                 .pollInSameThread()
                 .until(() -> {
                     append(Topics.HEARTBEATS, 1, _ -> heartbeat());
-                    var _ = writer().expire(Long.MAX_VALUE);
+                    var _ = expire();
                     return new FileArchive(store())
                             .find(new Query(Topics.OBJECT_EVENTS, 0, 0, end, 0))
                             .isEmpty();
                 });
-        assertThat(writer().expire(Long.MAX_VALUE)).isZero();
+        assertThat(expire()).isZero();
         assertThat(new FileArchive(store()).end(Topics.OBJECT_EVENTS.baseName(), 0)).isEqualTo(end);
 
         EventFeed feed = new EventFeed(history(), Map.of(Topics.OBJECT_EVENTS, 0L));
@@ -253,9 +323,6 @@ class ArchiveIT {
         assertThatThrownBy(() -> feed.requireComplete().drain(_ -> {}))
                 .isInstanceOf(LogGapException.class);
         feed.closeIdle();
-        assertThatThrownBy(this::deriveUsage)
-                .isInstanceOf(OperatorException.class)
-                .hasMessageContaining("log.archiveRetention");
         long skipped = SkippedOffsets.count();
         try (LogReader reader = LogReader.history(history(), "test", Map.of())) {
             reader.seek(Map.of(events, 500L));
@@ -270,7 +337,7 @@ class ArchiveIT {
         append(Topics.NOTIFICATIONS, 20, ArchiveIT::notification);
         // So few records wait, because they hold nothing that an erasure must remove.
         assertThat(writer().archive(Map.of(notifications, 20L))).containsEntry(notifications, 0L);
-        var eager = new ArchiveWriter(kafka, store(), RETENTION, 1);
+        var eager = new ArchiveWriter(kafka, store(), 1);
         assertThat(eager.archive(Map.of(notifications, 15L))).containsEntry(notifications, 15L);
         truncate(notifications, 12);
         admin.alterConsumerGroupOffsets(
@@ -297,7 +364,7 @@ class ArchiveIT {
         for (int i = 0; i < 10; i++) {
             log.append(Topics.NOTIFICATIONS, 1, KEY, notification(i)).join();
         }
-        var eager = new ArchiveWriter(kafka, store(), RETENTION, 1);
+        var eager = new ArchiveWriter(kafka, store(), 1);
         assertThat(eager.archive(Map.of(second, 10L))).containsEntry(second, 10L);
         truncate(second, 4);
 
@@ -342,9 +409,14 @@ class ArchiveIT {
         return List.copyOf(offsets);
     }
 
-    private UsageLog.Derived deriveUsage() throws IOException {
-        Day today = Day.of(System.currentTimeMillis());
-        return new UsageLog(history()).derive(DayRange.of(today, today), null);
+    private UsageStatement usage(Day day) throws IOException {
+        return new UsageLog(history()).derive(DayRange.of(day, day), null).statements().getFirst();
+    }
+
+    private int expire() throws IOException, InterruptedException {
+        return new ArchiveExpiry(
+                        store(), RETENTION, directory.resolve("scratch"), () -> {}, () -> {})
+                .expire(kafka, Long.MAX_VALUE);
     }
 
     private BackupStore store() {
@@ -352,7 +424,7 @@ class ArchiveIT {
     }
 
     private ArchiveWriter writer() {
-        return new ArchiveWriter(kafka, store(), RETENTION);
+        return new ArchiveWriter(kafka, store());
     }
 
     private KafkaAccess history() {
@@ -409,11 +481,7 @@ class ArchiveIT {
                         pairs,
                         new Inline(key, secret, 1));
         return new ObjectCommitted(
-                new CommandId(id),
-                new BucketId(new UUID(2, 2)),
-                "key-" + number,
-                version.withTags(pairs),
-                null);
+                new CommandId(id), BUCKET, "key-" + number, version.withTags(pairs), null);
     }
 
     private static ObjectNotification notification(int number) {
@@ -422,7 +490,7 @@ class ArchiveIT {
                 "target", "rule", type, "b", "owner", "key", null, null, null, number, 1);
     }
 
-    private static Heartbeat heartbeat() {
+    static Heartbeat heartbeat() {
         return new Heartbeat(
                 new NodeId("n"),
                 new NodeLocation("dc1", "r1"),

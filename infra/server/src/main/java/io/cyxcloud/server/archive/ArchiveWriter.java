@@ -10,7 +10,6 @@ import io.cyxcloud.events.topic.ArchivedTopics;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.server.archive.core.SegmentIndex;
-import io.cyxcloud.server.archive.core.SegmentName;
 import io.cyxcloud.server.backup.BackupStore;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,14 +17,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies the {@link ArchivedTopics} into the archive, and deletes expired files.
+ * Copies the {@link ArchivedTopics} into the archive.
  *
  * <p>The writer keeps no state: each call continues after the files that exist. A crash therefore
  * loses nothing, and a former leader can only add a copy of records that are already there (see
@@ -42,24 +40,21 @@ public final class ArchiveWriter {
 
     private final KafkaAccess kafka;
     private final FileArchive files;
-    private final Duration retention;
     private final int offsetsMin;
 
     /**
      * Creates a writer.
      *
      * @param root the store in which the archive has its directory
-     * @param retention how long archived records are kept; zero for ever
      */
-    public ArchiveWriter(KafkaAccess kafka, BackupStore root, Duration retention) {
-        this(kafka, root, retention, OFFSETS_MIN);
+    public ArchiveWriter(KafkaAccess kafka, BackupStore root) {
+        this(kafka, root, OFFSETS_MIN);
     }
 
     /** Creates a writer for which only ranges of fewer than {@code offsetsMin} offsets wait. */
-    public ArchiveWriter(KafkaAccess kafka, BackupStore root, Duration retention, int offsetsMin) {
+    public ArchiveWriter(KafkaAccess kafka, BackupStore root, int offsetsMin) {
         this.kafka = kafka;
         this.files = new FileArchive(root);
-        this.retention = retention;
         this.offsetsMin = offsetsMin;
     }
 
@@ -111,61 +106,6 @@ public final class ArchiveWriter {
             archived.putAll(reader.beginningOffsets(reader.assignment()));
         }
         return archived;
-    }
-
-    /**
-     * Deletes the files whose records are all older than the retention. The time is limited to the
-     * brokers' stamp on the last heartbeat, so that one wrong clock deletes nothing.
-     *
-     * @param nowMs Unix ms
-     * @return the number of deleted files
-     */
-    public int expire(long nowMs) throws IOException {
-        if (retention.isZero()) {
-            return 0;
-        }
-        int count = 0;
-        LogReader reader =
-                new LogReader(kafka, Map.of("auto.offset.reset", "none", "fetch.max.wait.ms", 1));
-        try (RecordCursor cursor = new RecordCursor(reader, READ_TIMEOUT)) {
-            long end = cursor.open(new TopicPartition(Topics.HEARTBEATS.name(), 0));
-            ConsumerRecord<?, ?> heartbeat = cursor.last(end, _ -> true);
-            if (heartbeat == null) {
-                return 0;
-            }
-            long sinceMs = Math.min(nowMs, heartbeat.timestamp()) - retention.toMillis();
-            for (Topic<?> topic : ArchivedTopics.ALL) {
-                if (ArchivedTopics.expires(topic)) {
-                    for (TopicPartition partition : reader.partitions(topic.name())) {
-                        count +=
-                                expire(
-                                        FileArchive.directory(
-                                                topic.baseName(), partition.partition()),
-                                        sinceMs);
-                    }
-                }
-            }
-        }
-        return count;
-    }
-
-    private int expire(String directory, long sinceMs) throws IOException {
-        SegmentIndex index = files.list(directory);
-        List<SegmentName> expired = index.expired(sinceMs);
-        if (!expired.isEmpty() && expired.size() == index.fileCount()) {
-            // An empty file keeps the archive's end, after which the next call continues.
-            long end = index.end(index.generation()).orElseThrow();
-            if (expired.getLast().from() == end) {
-                expired = expired.subList(0, expired.size() - 1);
-            } else {
-                byte[] empty = SegmentBuilder.encode(List.of());
-                files.add(directory, index.generation(), end, end, 0, empty);
-            }
-        }
-        for (SegmentName name : expired) {
-            files.delete(directory, name);
-        }
-        return expired.size();
     }
 
     /** Archives the partitions of one topic. */

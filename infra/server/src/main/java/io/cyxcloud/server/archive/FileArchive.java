@@ -1,7 +1,9 @@
 package io.cyxcloud.server.archive;
 
 import io.cyxcloud.events.log.LogArchive;
+import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.server.archive.core.BaselineIndex;
 import io.cyxcloud.server.archive.core.SegmentIndex;
 import io.cyxcloud.server.archive.core.SegmentIndex.Slice;
 import io.cyxcloud.server.archive.core.SegmentName;
@@ -15,7 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The archive in a {@link BackupStore}, as files named {@code archive/TOPIC/PARTITION/} and a
- * {@link SegmentName}. Every file is verified when it is read. Blocking and thread-safe.
+ * {@link SegmentName}. A baseline is in {@code archive/TOPIC/baseline-PARTITION/END/}. Every file
+ * is verified when it is read. Blocking and thread-safe.
  */
 public final class FileArchive implements LogArchive {
     /** The directory of the archive in its store. */
@@ -35,7 +38,10 @@ public final class FileArchive implements LogArchive {
 
     @Override
     public Optional<Segment> find(Query query) throws IOException {
-        String directory = directory(query.topic().baseName(), query.partition());
+        String directory =
+                query.baselineEnd() == 0
+                        ? directory(query.topic().baseName(), query.partition())
+                        : baselineDirectory(query.topic(), query.partition(), query.baselineEnd());
         long nowNs = System.nanoTime();
         listings.values().removeIf(listing -> nowNs - listing.expiresNs() > 0);
         Listing cached = listings.get(directory);
@@ -62,6 +68,11 @@ public final class FileArchive implements LogArchive {
         return segment;
     }
 
+    @Override
+    public Optional<Baseline> baseline(Topic<?> topic, int partition) throws IOException {
+        return listBaselines(topic, partition).newest();
+    }
+
     /**
      * Returns the offset up to which a partition is archived, or 0.
      *
@@ -74,6 +85,21 @@ public final class FileArchive implements LogArchive {
 
     static String directory(String topic, int partition) {
         return DIRECTORY + topic + "/" + partition + "/";
+    }
+
+    static String baselineDirectory(Topic<?> topic, int partition, long end) {
+        return baselinesDirectory(topic, partition) + end + "/";
+    }
+
+    private static String baselinesDirectory(Topic<?> topic, int partition) {
+        return DIRECTORY + topic.baseName() + "/baseline-" + partition + "/";
+    }
+
+    BaselineIndex listBaselines(Topic<?> topic, int partition) throws IOException {
+        BackupStore baselines = root.under(baselinesDirectory(topic, partition));
+        BaselineIndex index = new BaselineIndex(baselines.list(""));
+        // A listing is not a snapshot. During a replacement, it can miss files of both baselines.
+        return index.newest().isPresent() ? index : new BaselineIndex(baselines.list(""));
     }
 
     SegmentIndex list(String directory) throws IOException {
@@ -106,7 +132,7 @@ public final class FileArchive implements LogArchive {
         return index.find(query.from(), query.to(), query.sinceMs());
     }
 
-    private Optional<Segment> read(String directory, Slice slice) throws IOException {
+    Optional<Segment> read(String directory, Slice slice) throws IOException {
         Optional<byte[]> content = root.find(directory + slice.file());
         if (content.isPresent() && !digest(content.get()).equals(slice.file().digest())) {
             throw new DamagedFileException(directory + slice.file());
@@ -118,7 +144,7 @@ public final class FileArchive implements LogArchive {
         return Blake3.hash(content).toHex().substring(0, 16);
     }
 
-    private static final class DamagedFileException extends IOException {
+    static final class DamagedFileException extends IOException {
         private static final long serialVersionUID = 1;
 
         DamagedFileException(String name) {

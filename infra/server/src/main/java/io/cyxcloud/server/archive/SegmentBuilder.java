@@ -67,6 +67,12 @@ final class SegmentBuilder<T> {
         return !(decoded instanceof Decoded.Newer);
     }
 
+    /** Adds a record of another archive file, as it is stored there. */
+    void addStored(LoggedRecord record) {
+        records.add(record);
+        sizeBytes += record.size();
+    }
+
     boolean isFull() {
         return sizeBytes >= BYTES_MAX || records.size() >= RECORDS_MAX;
     }
@@ -96,7 +102,7 @@ final class SegmentBuilder<T> {
             @Nullable Bytes key,
             @Nullable Bytes value,
             List<LoggedHeader> headers) {
-        LoggedRecord record =
+        addStored(
                 new LoggedRecord(
                         topic.baseName(),
                         at.partition(),
@@ -104,8 +110,6 @@ final class SegmentBuilder<T> {
                         at.timestamp(),
                         key,
                         value,
-                        headers);
-        records.add(record);
-        sizeBytes += record.size();
+                        headers));
     }
 }

@@ -13,7 +13,8 @@ import java.util.Map;
 /**
  * What the checkpoint leader works with. It owns none of it.
  *
- * @param tempDirectory holds sorted runs, which are unlinked as soon as they are opened
+ * @param tempDirectory holds sorted runs, which are unlinked as soon as they are opened, and the
+ *     offsets of a baseline that is being written
  * @param liveRows read only if no checkpoint covers the beginning of a changelog
  */
 public record CheckpointContext(

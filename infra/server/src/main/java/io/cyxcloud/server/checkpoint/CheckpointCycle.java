@@ -5,6 +5,7 @@ import io.cyxcloud.placement.checkpoint.core.CheckpointSchedule;
 import io.cyxcloud.placement.checkpoint.core.CheckpointStage;
 import io.cyxcloud.placement.checkpoint.core.KeptCheckpoints;
 import io.cyxcloud.placement.runtime.AggregateKind;
+import io.cyxcloud.server.archive.ArchiveExpiry;
 import io.cyxcloud.server.archive.ArchiveWriter;
 import io.cyxcloud.server.backup.LogBackup;
 import io.cyxcloud.server.backup.core.BackupFile;
@@ -47,6 +48,7 @@ final class CheckpointCycle {
     private final Progress progress;
     private final VerifiedCheckpoints verified;
     private final ArchiveWriter archive;
+    private final ArchiveExpiry expiry;
     private final BaseImages bases;
 
     private Map<TopicPartition, Long> archived = Map.of();
@@ -81,10 +83,14 @@ final class CheckpointCycle {
                         new LogBackup(context.files().nodeFiles(), backup.id()),
                         context.config().checkpointEvery());
         this.archive =
-                new ArchiveWriter(
-                        context.kafka(),
-                        new ObservedStore(context.files(), progress),
-                        context.config().archiveRetention());
+                new ArchiveWriter(context.kafka(), new ObservedStore(context.files(), progress));
+        this.expiry =
+                new ArchiveExpiry(
+                        context.files(),
+                        context.config().archiveRetention(),
+                        context.tempDirectory().resolve("baseline"),
+                        progress::proceed,
+                        this::cover);
     }
 
     /** Measures the log. */
@@ -265,13 +271,14 @@ final class CheckpointCycle {
             }
         }
         if (System.nanoTime() - nextExpireNs >= 0) {
-            changed |= archive.expire(System.currentTimeMillis()) > 0;
+            // Scheduled first, so that a compaction that fails does not stop truncation.
             nextExpireNs =
                     System.nanoTime()
                             + Math.min(
                                             EXPIRE_INTERVAL_MAX.toMillis(),
                                             context.config().archiveRetention().toMillis() / 4)
                                     * 1_000_000;
+            changed |= expiry.expire(context.kafka(), System.currentTimeMillis()) > 0;
         }
         if (changed) {
             cover();

@@ -15,14 +15,18 @@ import io.cyxcloud.events.query.MetadataResponse;
  * <p>{@code POST /v1/queries} streams {@link QueryFrames} in both directions. The client numbers
  * its queries, and the server sends the responses in completion order.
  *
- * <p>{@code GET /v1/archive?topic=&partition=&from=&to=&sinceMs=} is a {@link LogArchive.Query}.
- * The response is 200 with the segment's file, 204 if there is none, or an error with a text. Any
- * instance responds.
+ * <p>{@code GET /v1/archive?topic=&partition=&from=&to=&sinceMs=&baselineEnd=} is a {@link
+ * LogArchive.Query}. The response is 200 with the segment's file, 204 if there is none, or an error
+ * with a text. Any instance responds.
+ *
+ * <p>{@code GET /v1/baseline?topic=&partition=} returns a {@link LogArchive.Baseline} in the same
+ * way, in two headers.
  */
 public final class QueryProtocol {
     public static final String PATH = "/v1/query";
     public static final String STREAM_PATH = "/v1/queries";
     public static final String ARCHIVE_PATH = "/v1/archive";
+    public static final String BASELINE_PATH = "/v1/baseline";
     public static final String CONTENT_TYPE = "avro/binary";
 
     /** The client's timeout in ms. */
@@ -37,8 +41,11 @@ public final class QueryProtocol {
     /** The first offset of an archive segment. */
     public static final String FROM_HEADER = "cyx-from";
 
-    /** The offset after an archive segment. */
+    /** The offset after an archive segment or a baseline. */
     public static final String TO_HEADER = "cyx-to";
+
+    /** The greatest timestamp of the records that a baseline replaces, Unix ms. */
+    public static final String LATEST_HEADER = "cyx-latest-ms";
 
     /** The HTTP/2 flow control window. */
     public static final int WINDOW_BYTES = 1 << 20;

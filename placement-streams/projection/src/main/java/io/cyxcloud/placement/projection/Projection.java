@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * twice.
  *
  * <p>One thread reads, folds and writes. It retries unavailable brokers and databases with
- * exponential backoff of up to ten seconds. An unreadable record or a gap in the log stops the
- * projection.
+ * exponential backoff of up to ten seconds. An unreadable record stops the projection, and so does
+ * a gap in the log that no baseline replaces.
  */
 public final class Projection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Projection.class);
@@ -160,7 +160,7 @@ public final class Projection implements AutoCloseable {
     private void follow(Connection database, ProjectionLogReader log)
             throws SQLException, InterruptedException {
         log.seek(
-                positions(database, log.initialPositions()),
+                log.skipExpired(database, positions(database, log.initialPositions())),
                 System.currentTimeMillis() - config.accessLogRetention().toMillis());
         long lastLoggedNs = System.nanoTime();
         long lastPurgeNs = lastLoggedNs - ACCESS_LOG_PURGE_INTERVAL.toNanos();

@@ -1,8 +1,10 @@
 package io.cyxcloud.placement.projection;
 
+import io.cyxcloud.events.log.Baselines;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogGapException;
 import io.cyxcloud.events.log.LogReader;
+import io.cyxcloud.events.topic.ArchivedTopics;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topic.TopicRetention;
 import io.cyxcloud.events.topic.Topics;
@@ -10,6 +12,8 @@ import io.cyxcloud.placement.projection.ProjectionPositions.OffsetAdvance;
 import io.cyxcloud.placement.projection.ProjectionPositions.Position;
 import io.cyxcloud.placement.projection.core.ProjectedTopics;
 import io.cyxcloud.placement.projection.core.ProjectedTopics.ProjectedTopic;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +64,7 @@ final class ProjectionLogReader implements AutoCloseable {
                                 BATCH_RECORDS_MAX,
                                 "fetch.max.bytes",
                                 FETCH_BYTES_MAX));
-        reader.requireComplete(ProjectionLogReader::isKeptForever);
+        reader.requireComplete(ProjectionLogReader::mustBeComplete);
         this.recordFolder =
                 new ProjectionBatch.RecordFolder(topic -> reader.partitions(topic.name()).size());
     }
@@ -86,6 +90,21 @@ final class ProjectionLogReader implements AutoCloseable {
     }
 
     /**
+     * Rebuilds the tables of current state if records that they need have expired.
+     *
+     * @param positions the offsets in the database
+     * @return the offsets in the database afterwards
+     */
+    Map<TopicPartition, Long> skipExpired(Connection database, Map<TopicPartition, Long> positions)
+            throws SQLException {
+        if (Baselines.findAfter(kafka, ProjectedTopics.STATE, positions).partitions().isEmpty()) {
+            return positions;
+        }
+        return BaselineLoad.run(
+                database, Baselines.find(kafka, ProjectedTopics.STATE), positions, recordFolder);
+    }
+
+    /**
      * Starts or restarts reading at the given offsets.
      *
      * @param accessLogSinceMs a new projection does not read older access log records, Unix ms
@@ -104,7 +123,7 @@ final class ProjectionLogReader implements AutoCloseable {
             }
             starts.put(
                     partition,
-                    position > 0 || isKeptForever(partition)
+                    position > 0 || mustBeComplete(partition)
                             ? position
                             : firstUseful(partition, accessLogSinceMs));
         });
@@ -127,6 +146,11 @@ final class ProjectionLogReader implements AutoCloseable {
         try {
             records = reader.nextBatch();
         } catch (LogGapException e) {
+            if (!Baselines.findAfter(kafka, ProjectedTopics.STATE, nextOffsets)
+                    .partitions()
+                    .isEmpty()) {
+                throw new KafkaException(e.getMessage(), e); // The restart loads the baselines.
+            }
             throw new ProjectionException(
                     e.getMessage()
                             + ". The tables cannot be built without them: restore the database from a backup that has projected these offsets",
@@ -176,10 +200,13 @@ final class ProjectionLogReader implements AutoCloseable {
         return records.isEmpty() ? 0 : records.getLast().timestamp();
     }
 
-    private static boolean isKeptForever(TopicPartition partition) {
+    /** Other topics fill tables of recent events, or have their whole state in the last record. */
+    private static boolean mustBeComplete(TopicPartition partition) {
         return ProjectedTopics.ALL.stream()
                 .map(ProjectedTopic::topic)
                 .filter(topic -> topic.retention() == TopicRetention.FOREVER)
+                .filter(topic ->
+                        !ArchivedTopics.expires(topic) || ProjectedTopics.STATE.contains(topic))
                 .map(Topic::name)
                 .collect(Collectors.toSet())
                 .contains(partition.topic());

@@ -3,10 +3,13 @@ package io.cyxcloud.placement.projection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.log.Baselines;
 import io.cyxcloud.events.query.ListedVersion;
 import io.cyxcloud.events.query.VersionsQuery;
 import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.object.core.Given;
+import io.cyxcloud.placement.projection.core.ProjectedTopics;
+import io.cyxcloud.placement.projection.core.Table;
 import io.cyxcloud.testkit.Seeds;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -160,6 +163,47 @@ class ProjectedTablesTest {
                                     .filter(version -> version.latest() && !version.deleteMarker())
                                     .map(version -> version.key() + version.etag())
                                     .toList());
+        }
+    }
+
+    @Test
+    void baselinesAndTheLaterRecordsGiveTheSameState() throws SQLException {
+        List<ConsumerRecord<byte[], byte[]>> records =
+                new RandomLog(random, 500).interleaved(random);
+        try (TestSchema reference = schema(records);
+                TestSchema tables = schema(records)) {
+            reference.fold(records, UnaryOperator.identity());
+            tables.fold(records.subList(0, 500), UnaryOperator.identity());
+            for (int round = 0; round < 2; round++) {
+                Baselines baselines = new CompactedLog(records, random).baselines();
+                Map<String, List<String>> before = tables.rows();
+                int step = 1 + random.nextInt(2);
+                assertThatThrownBy(() ->
+                                tables.load(baselines, to -> FailingConnection.at(step, false, to)))
+                        .isInstanceOf(SQLException.class);
+                tables.reconnect();
+                assertThat(tables.rows()).as("after a failure, -Dseed=%d", seed).isEqualTo(before);
+
+                tables.load(baselines, UnaryOperator.identity());
+                tables.fold(tables.unprojected(records), random, 1_000);
+                assertSameState(tables, reference);
+            }
+        }
+    }
+
+    private void assertSameState(TestSchema one, TestSchema other) throws SQLException {
+        for (Table table : ProjectedTopics.STATE_TABLES) {
+            // A baseline drops the release of a chunk that has no placement.
+            String rows =
+                    "select t::text from %s t %s order by 1"
+                            .formatted(
+                                    table,
+                                    table.name().equals("chunks")
+                                            ? "where placed_at is not null"
+                                            : "");
+            assertThat(one.query(rows))
+                    .as("%s, -Dseed=%d", table, seed)
+                    .isEqualTo(other.query(rows));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.projection;
 
+import io.cyxcloud.events.log.Baselines;
 import io.cyxcloud.placement.projection.ProjectionPositions.OffsetAdvance;
 import io.cyxcloud.placement.projection.ProjectionPositions.Position;
 import io.cyxcloud.placement.projection.core.Table;
@@ -100,6 +101,13 @@ final class TestSchema implements AutoCloseable {
             }
         }
         return remaining;
+    }
+
+    /** Replaces the tables of current state with baselines. */
+    void load(Baselines baselines, UnaryOperator<Connection> faults) throws SQLException {
+        Map<TopicPartition, Long> positions = new HashMap<>();
+        ProjectionPositions.read(database).forEach((of, at) -> positions.put(of, at.nextOffset()));
+        var _ = BaselineLoad.run(faults.apply(database), baselines, positions, recordFolder);
     }
 
     /** Reconnects, as a restarted process would. */

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.query;
 
 import io.cyxcloud.events.log.LogArchive;
+import io.cyxcloud.events.log.LogArchive.Baseline;
 import io.cyxcloud.events.log.LogArchive.Query;
 import io.cyxcloud.events.log.LogArchive.Segment;
 import io.cyxcloud.events.topic.ArchivedTopics;
@@ -20,8 +21,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
- * Serves {@link QueryProtocol#ARCHIVE_PATH}. Requests arrive on event loops, and each is read on a
- * virtual thread. Thread-safe.
+ * Serves {@link QueryProtocol#ARCHIVE_PATH} and {@link QueryProtocol#BASELINE_PATH}. Requests
+ * arrive on event loops, and each is read on a virtual thread. Thread-safe.
  */
 public final class ArchiveEndpoint {
     /** Each holds a file in memory until it is sent. Clients retry the others. */
@@ -45,9 +46,10 @@ public final class ArchiveEndpoint {
     }
 
     void handle(Context context, HttpServerRequest request, String role) {
+        boolean isBaseline = QueryProtocol.BASELINE_PATH.equals(request.path());
         Query query;
         try {
-            query = parse(request);
+            query = parse(request, isBaseline);
         } catch (IllegalArgumentException e) {
             var _ = reject(request.response(), 400, "invalid archive query: " + e.getMessage());
             return;
@@ -64,14 +66,18 @@ public final class ArchiveEndpoint {
             Thread.ofVirtual()
                     .name("archive-read")
                     .start(() -> {
-                        var reply = read(query);
+                        var reply = read(query, isBaseline);
                         context.runOnContext(_ -> send(request.response(), reply));
                     });
         }
     }
 
-    private Function<HttpServerResponse, Future<Void>> read(Query query) {
+    private Function<HttpServerResponse, Future<Void>> read(Query query, boolean isBaseline) {
         try {
+            if (isBaseline) {
+                Optional<Baseline> found = archive.baseline(query.topic(), query.partition());
+                return response -> end(response, found);
+            }
             Optional<Segment> found = archive.find(query);
             if (found.isEmpty()) {
                 return response -> response.setStatusCode(204).end();
@@ -87,6 +93,15 @@ public final class ArchiveEndpoint {
         } catch (RuntimeException e) {
             return response -> reject(response, 500, String.valueOf(e.getMessage()));
         }
+    }
+
+    private static Future<Void> end(HttpServerResponse response, Optional<Baseline> found) {
+        if (found.isEmpty()) {
+            return response.setStatusCode(204).end();
+        }
+        return response.putHeader(QueryProtocol.TO_HEADER, Long.toString(found.get().end()))
+                .putHeader(QueryProtocol.LATEST_HEADER, Long.toString(found.get().latestMs()))
+                .end();
     }
 
     private void send(
@@ -107,16 +122,21 @@ public final class ArchiveEndpoint {
                         });
     }
 
-    private static Query parse(HttpServerRequest request) {
-        String topic = request.getParam("topic", "");
-        return new Query(
-                ArchivedTopics.find(topic)
+    private static Query parse(HttpServerRequest request, boolean isBaseline) {
+        Topic<?> topic =
+                ArchivedTopics.find(request.getParam("topic", ""))
                         .orElseThrow(
-                                () -> new IllegalArgumentException("the topic is not archived")),
-                Integer.parseInt(request.getParam("partition", "")),
-                Long.parseLong(request.getParam("from", "")),
-                Long.parseLong(request.getParam("to", "")),
-                Long.parseLong(request.getParam("sinceMs", "")));
+                                () -> new IllegalArgumentException("the topic is not archived"));
+        int partition = Integer.parseInt(request.getParam("partition", ""));
+        return isBaseline
+                ? new Query(topic, partition, 0, 0, 0)
+                : new Query(
+                        topic,
+                        partition,
+                        Long.parseLong(request.getParam("from", "")),
+                        Long.parseLong(request.getParam("to", "")),
+                        Long.parseLong(request.getParam("sinceMs", "")),
+                        Long.parseLong(request.getParam("baselineEnd", "")));
     }
 
     static Future<Void> reject(HttpServerResponse response, int status, String reason) {

@@ -130,7 +130,8 @@ public final class QueryServer implements AutoCloseable {
                     QueryPeer.of(request.connection()));
             var _ = request.connection().close();
         } else if (request.method().equals(HttpMethod.GET)
-                && QueryProtocol.ARCHIVE_PATH.equals(request.path())) {
+                && (QueryProtocol.ARCHIVE_PATH.equals(request.path())
+                        || QueryProtocol.BASELINE_PATH.equals(request.path()))) {
             serveArchive(request);
         } else if (QueryPeer.of(request.connection())
                 .filter(peer -> ROLES.contains(peer.role()))

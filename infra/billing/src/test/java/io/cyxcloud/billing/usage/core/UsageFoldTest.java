@@ -15,6 +15,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.testkit.Compactions;
 import io.cyxcloud.testkit.Seeds;
 import java.util.HashMap;
 import java.util.List;
@@ -62,6 +63,31 @@ class UsageFoldTest {
                         .containsExactly(day);
             }
         }
+    }
+
+    /** Each partition expires up to its own offset before the day, in two rounds. */
+    @Test
+    void baselinesGiveExactStatementsForLaterDays() {
+        for (int log = 0; log < LOGS; log++) {
+            RandomUsage usage = new RandomUsage(random);
+            Day day = RandomUsage.FIRST.plus(random.nextInt(RandomUsage.DAYS));
+            for (List<TimedEvent> partition : usage.partitions) {
+                for (int round = 0; round < 2; round++) {
+                    long before =
+                            partition.stream().filter(at -> at.atMs() < day.beginMs()).count();
+                    compact(partition.subList(0, random.nextInt((int) before + 1)));
+                }
+            }
+            assertThat(fold(usage, DayRange.of(day, day)))
+                    .as("-Dseed=%d, log %d", seed, log)
+                    .containsExactly(usage.statement(day));
+        }
+    }
+
+    private static void compact(List<TimedEvent> events) {
+        List<TimedEvent> kept = Compactions.keep(events, TimedEvent::event, List.of());
+        events.clear();
+        events.addAll(kept);
     }
 
     private List<UsageStatement> fold(RandomUsage usage, DayRange days) {

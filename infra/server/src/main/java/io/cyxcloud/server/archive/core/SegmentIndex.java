@@ -3,9 +3,11 @@ package io.cyxcloud.server.archive.core;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -82,11 +84,41 @@ public final class SegmentIndex {
      * The sequence therefore never has a hole, and a generation outlives those that it hides.
      *
      * @param sinceMs Unix ms
+     * @param offset the first offset that must remain in the sequence
      */
-    public List<SegmentName> expired(long sinceMs) {
+    public List<SegmentName> expired(long sinceMs, long offset) {
+        SegmentName needed = find(offset, Long.MAX_VALUE, 0).map(Slice::file).orElse(null);
         return files.stream()
-                .takeWhile(file -> file.latestMs() < sinceMs)
+                .takeWhile(file -> file.latestMs() < sinceMs && !file.equals(needed))
                 .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    /** Returns the offset after the part of the sequence that these files hold, or 0. */
+    public long endOf(Collection<SegmentName> names) {
+        Set<SegmentName> selected = new HashSet<>(names);
+        return slices.stream()
+                .filter(slice -> selected.contains(slice.file()))
+                .mapToLong(Slice::to)
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the lowest offset at which a file begins, or 0. */
+    public long start() {
+        return files.stream().mapToLong(SegmentName::from).min().orElse(0);
+    }
+
+    /** Returns the sequence from an offset to before another. */
+    public List<Slice> slices(long from, long to) {
+        return slices.stream()
+                .map(s -> new Slice(s.file(), Math.max(from, s.from()), Math.min(to, s.to())))
+                .filter(slice -> slice.from() < slice.to())
+                .toList();
+    }
+
+    /** Returns whether the sequence has every offset from one to before another. */
+    public boolean covers(long from, long to) {
+        return slices(from, to).stream().mapToLong(s -> s.to() - s.from()).sum() == to - from;
     }
 
     public int fileCount() {

@@ -53,7 +53,7 @@ class SegmentIndexTest {
             assertThat(index.end(generation)).hasValue(model.size());
 
             // Expiry may stop after any file, and must leave the end of the same sequence.
-            for (SegmentName expired : index.expired(random.nextInt(30))) {
+            for (SegmentName expired : index.expired(random.nextInt(30), Long.MAX_VALUE)) {
                 files.remove(expired);
                 SegmentIndex rest = new SegmentIndex(files);
                 int from = (int) rest.find(0, Long.MAX_VALUE, 0).orElseThrow().from();
@@ -72,7 +72,8 @@ class SegmentIndexTest {
         assertThat(index.find(0, 99, 101)).contains(new Slice(recent, 5, 9));
         assertThat(index.find(0, 5, 101)).isEmpty();
         assertThat(index.find(0, 99, 301)).isEmpty();
-        assertThat(index.expired(300)).containsExactly(old);
+        assertThat(index.expired(300, Long.MAX_VALUE)).containsExactly(old);
+        assertThat(index.expired(300, 4)).isEmpty();
     }
 
     private static List<Long> read(SegmentIndex index, long from) {

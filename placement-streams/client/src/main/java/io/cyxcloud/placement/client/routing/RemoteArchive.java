@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.client.routing;
 
 import io.cyxcloud.events.log.LogArchive;
+import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.QueryEndpoint;
@@ -54,24 +55,44 @@ public final class RemoteArchive implements LogArchive, AutoCloseable {
         String target =
                 String.format(
                         Locale.ROOT,
-                        "%s?topic=%s&partition=%d&from=%d&to=%d&sinceMs=%d",
+                        "%s?topic=%s&partition=%d&from=%d&to=%d&sinceMs=%d&baselineEnd=%d",
                         QueryProtocol.ARCHIVE_PATH,
                         query.topic().baseName(),
                         query.partition(),
                         query.from(),
                         query.to(),
-                        query.sinceMs());
+                        query.sinceMs(),
+                        query.baselineEnd());
+        return get(target)
+                .map(reply ->
+                        new Segment(
+                                number(reply, QueryProtocol.FROM_HEADER),
+                                number(reply, QueryProtocol.TO_HEADER),
+                                Bytes.copyOf(reply.body().getBytes())));
+    }
+
+    @Override
+    public Optional<Baseline> baseline(Topic<?> topic, int partition) throws IOException {
+        return get(QueryProtocol.BASELINE_PATH
+                        + "?topic="
+                        + topic.baseName()
+                        + "&partition="
+                        + partition)
+                .map(reply ->
+                        new Baseline(
+                                number(reply, QueryProtocol.TO_HEADER),
+                                number(reply, QueryProtocol.LATEST_HEADER)));
+    }
+
+    private static long number(Reply reply, String header) {
+        return Long.parseLong(reply.headers().get(header));
+    }
+
+    private Optional<Reply> get(String target) throws IOException {
         try {
             Reply reply = request(target);
             return switch (reply.status()) {
-                case 200 ->
-                        Optional.of(
-                                new Segment(
-                                        Long.parseLong(
-                                                reply.headers().get(QueryProtocol.FROM_HEADER)),
-                                        Long.parseLong(
-                                                reply.headers().get(QueryProtocol.TO_HEADER)),
-                                        Bytes.copyOf(reply.body().getBytes())));
+                case 200 -> Optional.of(reply);
                 case 204 -> Optional.empty();
                 default -> throw new IOException("status " + reply.status() + ": " + reply.body());
             };

@@ -35,5 +35,22 @@ public final class ProjectedTopics {
                     new ProjectedTopic<>(Topics.USAGE_EVENTS, UsageRows::write),
                     new ProjectedTopic<>(Topics.ACCESS_LOG, AccessRows::write));
 
+    /** The topics whose expired records are read from baselines. */
+    public static final List<Topic<?>> STATE =
+            List.of(
+                    Topics.OBJECT_EVENTS,
+                    Topics.SHARD_EVENTS,
+                    Topics.CHUNK_EVENTS,
+                    Topics.PLACEMENTS);
+
+    /** The tables of current state that {@link #STATE} fills. Its other tables list events. */
+    public static final List<Table> STATE_TABLES =
+            List.of(
+                    Tables.OBJECTS,
+                    Tables.UPLOADS,
+                    Tables.UPLOAD_PARTS,
+                    Tables.CHUNKS,
+                    Tables.SHARDS);
+
     private ProjectedTopics() {}
 }

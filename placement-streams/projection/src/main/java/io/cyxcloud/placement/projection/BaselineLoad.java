@@ -1,0 +1,72 @@
+package io.cyxcloud.placement.projection;
+
+import io.cyxcloud.events.log.Baselines;
+import io.cyxcloud.events.log.SkippedOffsets;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.placement.projection.ProjectionPositions.OffsetAdvance;
+import io.cyxcloud.placement.projection.core.ProjectedTopics;
+import io.cyxcloud.placement.projection.core.Table;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces the tables of current state with the archive's baselines. This is one transaction,
+ * because a baseline cannot be resumed after it was replaced. Tables of events keep their rows.
+ */
+final class BaselineLoad {
+    private static final Logger LOG = LoggerFactory.getLogger(BaselineLoad.class);
+
+    private BaselineLoad() {}
+
+    /**
+     * Loads the baselines and commits. After an exception, the caller must close the connection.
+     *
+     * @param positions the offsets in the database
+     * @return the new offsets; 0 for a partition of the state topics that has no baseline
+     */
+    static Map<TopicPartition, Long> run(
+            Connection database,
+            Baselines baselines,
+            Map<TopicPartition, Long> positions,
+            ProjectionBatch.RecordFolder recordFolder)
+            throws SQLException {
+        LOG.info("loading objects, uploads, chunks and shards from the archive's baselines");
+        List<String> topics = ProjectedTopics.STATE.stream().map(Topic::name).toList();
+        Map<TopicPartition, OffsetAdvance> steps = new HashMap<>();
+        positions.forEach((partition, position) -> {
+            if (topics.contains(partition.topic())) {
+                steps.put(partition, new OffsetAdvance(position, baselines.end(partition), 0));
+            }
+        });
+        ProjectionPositions.advance(database, steps); // First: a reset locks in this order too.
+        try (Statement statement = database.createStatement()) {
+            statement.execute(
+                    ProjectedTopics.STATE_TABLES.stream()
+                            .map(Table::name)
+                            .collect(Collectors.joining(", ", "truncate ", "")));
+        }
+        for (TopicPartition partition : steps.keySet()) {
+            baselines.read(
+                    partition,
+                    records -> RowChangeWriter.write(database, recordFolder.fold(records)));
+        }
+        database.commit();
+
+        Map<TopicPartition, Long> next = new HashMap<>(positions);
+        steps.forEach((partition, step) -> {
+            next.put(partition, step.to());
+            if (step.from() > 0 && step.from() < step.to()) {
+                SkippedOffsets.report("the projection", partition, step.from(), step.to());
+            }
+        });
+        return next;
+    }
+}
