@@ -18,6 +18,7 @@ import org.apache.avro.io.EncoderFactory;
 import org.apache.avro.specific.SpecificData;
 import org.apache.avro.specific.SpecificDatumReader;
 import org.apache.avro.specific.SpecificRecordBase;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes one record class, or one sealed interface of records. The format is that of
@@ -26,7 +27,8 @@ import org.apache.avro.specific.SpecificRecordBase;
  * <p>Writes all topics, state store rows and query bodies, and reads them for the folds. Data in
  * the current schema is decoded directly into Java records, without Avro's intermediate objects.
  * Other versions go through Avro's schema resolution. {@link EventSerde} produces the same bytes
- * with Apicurio's library. Thread-safe.
+ * with Apicurio's library. A record class is mapped to its schema on first use, because a process
+ * uses few of them before it is ready. Thread-safe.
  */
 public final class AvroCodec<T> {
     static final byte MAGIC = 0;
@@ -40,9 +42,10 @@ public final class AvroCodec<T> {
 
     private final Class<T> type;
     private final SchemaBundle bundle;
-    private final Map<String, Schema> currentByName = new HashMap<>();
-    private final Map<Class<?>, WriterSchema> writerSchemaByClass = new HashMap<>();
-    private final Map<Integer, RecordMapping> currentById = new HashMap<>();
+    private final String avroPackage;
+    private final Map<String, Class<?>> classByName = new HashMap<>();
+    private final Map<Class<?>, WriterSchema> writerSchemaByClass = new ConcurrentHashMap<>();
+    private final Map<Integer, RecordMapping> currentById = new ConcurrentHashMap<>();
     private final Map<Integer, SpecificDatumReader<SpecificRecordBase>> readers =
             new ConcurrentHashMap<>();
 
@@ -54,8 +57,9 @@ public final class AvroCodec<T> {
     public AvroCodec(Class<T> type, String avroPackage, SchemaBundle bundle) {
         this.type = type;
         this.bundle = bundle;
+        this.avroPackage = avroPackage;
         TrustedPackages.add(avroPackage);
-        addRecords(type, avroPackage);
+        addRecords(type);
     }
 
     /** Creates a codec for a type of the event log. */
@@ -120,7 +124,7 @@ public final class AvroCodec<T> {
         int id = schemaId(bytes);
         BinaryDecoder decoder = body(bytes);
         try {
-            RecordMapping current = currentById.get(id);
+            RecordMapping current = currentMapping(id);
             if (exactly && current == null) {
                 checkLengths(bytes);
             }
@@ -180,7 +184,7 @@ public final class AvroCodec<T> {
 
     /** Returns the current schema. The type must be a single record class. */
     Schema schema() {
-        Schema schema = currentByName.get(type.getSimpleName());
+        Schema schema = currentSchema(type.getSimpleName());
         if (schema == null) {
             throw new IllegalStateException(type + " has more than one schema");
         }
@@ -189,7 +193,7 @@ public final class AvroCodec<T> {
 
     /** Returns the current schema of each record class. */
     Collection<Schema> schemas() {
-        return currentByName.values();
+        return classByName.values().stream().map(of -> writerSchemaOf(of).schema).toList();
     }
 
     /** Returns the schema in which a value is encoded. */
@@ -202,7 +206,7 @@ public final class AvroCodec<T> {
     }
 
     T fromAvro(IndexedRecord avro) {
-        if (!currentByName.containsKey(avro.getSchema().getName())) {
+        if (currentSchema(avro.getSchema().getName()) == null) {
             throw new UnreadableRecordException(
                     avro.getSchema().getName() + " is not a " + type.getSimpleName());
         }
@@ -210,16 +214,57 @@ public final class AvroCodec<T> {
     }
 
     private WriterSchema writerSchema(T value) {
-        WriterSchema writer = writerSchemaByClass.get(value.getClass());
-        if (writer == null) {
-            throw new IllegalArgumentException(value.getClass() + " is not a " + type);
+        return writerSchemaOf(value.getClass());
+    }
+
+    /** Racing threads may each map the class, which is harmless. */
+    private WriterSchema writerSchemaOf(Class<?> of) {
+        WriterSchema known = writerSchemaByClass.get(of);
+        if (known != null) {
+            return known;
         }
+        if (!of.equals(classByName.get(of.getSimpleName()))) {
+            throw new IllegalArgumentException(of + " is not a " + type);
+        }
+        Schema schema;
+        try {
+            schema =
+                    SpecificData.get()
+                            .getSchema(Class.forName(avroPackage + "." + of.getSimpleName()));
+        } catch (ClassNotFoundException e) {
+            throw new IllegalArgumentException("no schema for " + of, e);
+        }
+        var writer =
+                new WriterSchema(
+                        schema, SchemaBundle.idOf(schema), RecordMapper.mapping(of, schema));
+        // This order lets a thread that finds the class find its id too.
+        currentById.put(writer.id, writer.mapping);
+        writerSchemaByClass.put(of, writer);
         return writer;
+    }
+
+    /** Returns null unless the id is that of a current schema of this type. */
+    private @Nullable RecordMapping currentMapping(int id) {
+        RecordMapping known = currentById.get(id);
+        if (known != null) {
+            return known;
+        }
+        if (bundle.isBundled(id)) {
+            var _ = currentSchema(bundle.byId(id).getName());
+        } else {
+            var _ = schemas();
+        }
+        return currentById.get(id);
+    }
+
+    private @Nullable Schema currentSchema(String name) {
+        Class<?> of = classByName.get(name);
+        return of == null ? null : writerSchemaOf(of).schema;
     }
 
     private SpecificDatumReader<SpecificRecordBase> reader(int id) {
         Schema written = bundle.byId(id);
-        Schema current = currentByName.get(written.getName());
+        Schema current = currentSchema(written.getName());
         if (current == null) {
             String reason = written.getName() + " is not a " + type.getSimpleName();
             throw bundle.isBundled(id)
@@ -229,19 +274,9 @@ public final class AvroCodec<T> {
         return new SpecificDatumReader<>(written, current);
     }
 
-    private void addRecords(Class<?> of, String avroPackage) {
+    private void addRecords(Class<?> of) {
         if (of.isRecord()) {
-            try {
-                Class<?> generated = Class.forName(avroPackage + "." + of.getSimpleName());
-                Schema schema = SpecificData.get().getSchema(generated);
-                currentByName.put(schema.getName(), schema);
-                int id = SchemaBundle.idOf(schema);
-                RecordMapping mapping = RecordMapper.mapping(of, schema);
-                writerSchemaByClass.put(of, new WriterSchema(schema, id, mapping));
-                currentById.put(id, mapping);
-            } catch (ClassNotFoundException e) {
-                throw new IllegalArgumentException("no schema for " + of, e);
-            }
+            classByName.put(of.getSimpleName(), of);
             return;
         }
         Class<?>[] permitted = of.getPermittedSubclasses();
@@ -249,7 +284,7 @@ public final class AvroCodec<T> {
             throw new IllegalArgumentException(of + " is neither a record nor sealed");
         }
         for (Class<?> option : permitted) {
-            addRecords(option, avroPackage);
+            addRecords(option);
         }
     }
 

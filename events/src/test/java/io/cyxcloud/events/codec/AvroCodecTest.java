@@ -39,6 +39,7 @@ class AvroCodecTest {
 
     private static <T> void assertMatchesApicurio(Class<T> type, RandomRecords any) {
         AvroCodec<T> codec = AvroCodec.forEvents(type);
+        AvroCodec<T> reading = AvroCodec.forEvents(type); // decodes before it has mapped a class
         EventSerde<T> apicurio = new EventSerde<>(type);
         try (Serializer<T> serializer = apicurio.serializer();
                 Deserializer<T> deserializer = apicurio.deserializer()) {
@@ -47,7 +48,7 @@ class AvroCodecTest {
                 byte[] ours = codec.encode(value);
                 byte[] theirs = serializer.serialize("t", value);
                 assertThat(ours).as("%s", value).isEqualTo(theirs);
-                assertThat(codec.decode(theirs)).isEqualTo(value);
+                assertThat(reading.decode(theirs)).isEqualTo(value);
                 assertThat(deserializer.deserialize("t", ours)).isEqualTo(value);
             }
         }
