@@ -65,7 +65,7 @@ final class Exercises {
                 VECTOR_MEGABYTES_PER_SECOND_MIN,
                 call -> {
                     MemorySegment[] second = pieces[call % pieces.length];
-                    MultiBlake3 hashes = new MultiBlake3(shardCount);
+                    MultiBlake3 hashes = MultiBlake3.forWarmup(shardCount);
                     hashes.update(pieces[0]);
                     hashes.update(second);
                     var _ = hashes.digests();

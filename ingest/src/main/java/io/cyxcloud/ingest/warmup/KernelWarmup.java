@@ -1,6 +1,7 @@
 package io.cyxcloud.ingest.warmup;
 
 import io.cyxcloud.shardstore.hash.Jit;
+import io.cyxcloud.shardstore.hash.MultiBlake3;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
@@ -27,6 +28,16 @@ public final class KernelWarmup {
 
     private KernelWarmup() {}
 
+    /**
+     * Makes the process hash with scalar code until the warm-up has ended. The caller must {@link
+     * #start} it later.
+     */
+    public static synchronized void postpone() {
+        if (!started) {
+            MultiBlake3.deferVectors(true);
+        }
+    }
+
     /** Starts the warm-up unless it was started before, and returns at once. */
     public static synchronized void start() {
         if (!started) {
@@ -42,9 +53,16 @@ public final class KernelWarmup {
     }
 
     private static void run() {
-        if (!Jit.optimizes()) {
-            return;
+        try {
+            if (Jit.optimizes()) {
+                drill();
+            }
+        } finally {
+            MultiBlake3.deferVectors(false);
         }
+    }
+
+    private static void drill() {
         long startNs = System.nanoTime();
         try {
             List<String> slow =

@@ -126,6 +126,7 @@ public final class ServerCommand implements Callable<Integer> {
 
     private static void run(Machine machine, ShutdownSignal stop) throws Exception {
         printBanner(machine);
+        KernelWarmup.postpone();
         machine.start();
         machine.protection().forEach(line -> print("  " + line));
         try (var _ = StatusCommand.serve(machine)) {

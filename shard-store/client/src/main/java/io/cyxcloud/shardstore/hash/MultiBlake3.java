@@ -25,10 +25,12 @@ public final class MultiBlake3 {
     /** More than the shards of any code over GF(2^8). */
     public static final int INPUTS_MAX = 512;
 
-    private static final Compression FASTEST = Compression.fastest();
+    private static volatile boolean vectorsDeferred;
 
     /** Additional concurrent threads allocate their own scratch memory, about 80 KiB each. */
-    private static final ArrayBlockingQueue<LaneHasher> POOL = new ArrayBlockingQueue<>(16);
+    private static final ArrayBlockingQueue<LaneHasher> VECTOR_POOL = new ArrayBlockingQueue<>(16);
+
+    private static final ArrayBlockingQueue<LaneHasher> SCALAR_POOL = new ArrayBlockingQueue<>(16);
 
     private static final MemorySegment[] NO_TAILS = {};
 
@@ -52,7 +54,20 @@ public final class MultiBlake3 {
      * @throws IllegalArgumentException unless there are 1 to {@link #INPUTS_MAX} inputs
      */
     public MultiBlake3(int inputCount) {
-        this(inputCount, FASTEST);
+        this(inputCount, vectorsDeferred ? new ScalarKernel() : Fastest.KERNEL);
+    }
+
+    /** Creates a hasher that uses the fastest kernel even while it is deferred, to warm it up. */
+    public static MultiBlake3 forWarmup(int inputCount) {
+        return new MultiBlake3(inputCount, Fastest.KERNEL);
+    }
+
+    /**
+     * Sets whether this process's new hashers avoid the vector kernel, which is far slower than the
+     * scalar one until it is compiled. It affects only speed. Thread-safe.
+     */
+    public static void deferVectors(boolean deferred) {
+        vectorsDeferred = deferred;
     }
 
     MultiBlake3(int inputCount, Compression kernel) {
@@ -219,14 +234,21 @@ public final class MultiBlake3 {
     }
 
     private LaneHasher borrow() {
-        LaneHasher pooled = kernel.equals(FASTEST) ? POOL.poll() : null;
+        LaneHasher pooled = pool().poll();
         return pooled == null ? new LaneHasher(kernel) : pooled;
     }
 
     /** Not called after a failure, because the lanes may then hold nodes that were not flushed. */
     private void release(LaneHasher lanes) {
-        if (kernel.equals(FASTEST)) {
-            var _ = POOL.offer(lanes);
-        }
+        var _ = pool().offer(lanes);
+    }
+
+    private ArrayBlockingQueue<LaneHasher> pool() {
+        return kernel instanceof ScalarKernel ? SCALAR_POOL : VECTOR_POOL;
+    }
+
+    /** Loads the Vector API on first use. */
+    private static final class Fastest {
+        static final Compression KERNEL = Compression.fastest();
     }
 }
