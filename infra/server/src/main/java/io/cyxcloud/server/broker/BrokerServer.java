@@ -83,6 +83,7 @@ public final class BrokerServer implements AutoCloseable {
                     // each checkpoint syncs a file, and replication restores the value at startup
                     Map.entry("replica.high.watermark.checkpoint.interval.ms", "60000"),
                     // the replicas of one process would overwrite each other's JMX names
+                    Map.entry("metric.reporters", ""),
                     Map.entry("metrics.jmx.exclude", ".*"));
 
     private final KafkaRaftServer server;

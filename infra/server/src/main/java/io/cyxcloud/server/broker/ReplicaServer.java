@@ -126,6 +126,8 @@ public final class ReplicaServer {
         KafkaConfig config =
                 KafkaConfig.fromProps(BrokerServer.replicaProperties(setting, id), false);
         KafkaYammerMetrics.INSTANCE.configure(config.originals());
+        KafkaYammerMetrics.defaultRegistry().removeListener(MeterTicks.STOPPED);
+        KafkaYammerMetrics.defaultRegistry().addListener(MeterTicks.STOPPED);
         RequestHistograms.register();
         var _ = KafkaRaftServer.configSchema();
         return config;
@@ -139,8 +141,9 @@ public final class ReplicaServer {
     public void start() {
         ExitContainment.enter(owner::failed);
         controller.startup();
-        raft = shared.raftManager().client();
-        var _ = shared.loader().installPublishers(List.of(new Publisher()));
+        KafkaRaftClient<?> client = shared.raftManager().client();
+        raft = client;
+        var _ = shared.loader().installPublishers(List.of(new Publisher(new RaftBuffers(client))));
         broker.startup();
         reserve.start();
     }
@@ -233,6 +236,12 @@ public final class ReplicaServer {
     }
 
     private final class Publisher implements MetadataPublisher {
+        private final RaftBuffers buffers;
+
+        Publisher(RaftBuffers buffers) {
+            this.buffers = buffers;
+        }
+
         @Override
         public String name() {
             return "LogReplica";
@@ -248,6 +257,7 @@ public final class ReplicaServer {
                 MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
             metadata = image;
             metadataLoaded.complete(true);
+            buffers.releaseSoon();
             owner.changed();
         }
 

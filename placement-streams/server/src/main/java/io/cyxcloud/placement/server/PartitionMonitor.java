@@ -15,6 +15,9 @@ final class PartitionMonitor implements AutoCloseable {
     /** A read behind a transaction marker waits for two steps. */
     private static final long STEP_MS = 200;
 
+    /** A check of the clocks reads a row from every object partition. */
+    private static final int STEPS_PER_CLOCK_CHECK = 5;
+
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /** Starts the thread, which closes {@code offsets} when it ends. */
@@ -29,9 +32,11 @@ final class PartitionMonitor implements AutoCloseable {
 
     private void run(EmptyOffsets offsets, ClockMonitor clocks) {
         try (offsets) {
-            while (!closed.await(STEP_MS, TimeUnit.MILLISECONDS)) {
+            for (long step = 0; !closed.await(STEP_MS, TimeUnit.MILLISECONDS); step++) {
                 attempt(offsets::step);
-                attempt(() -> clocks.step(System.currentTimeMillis()));
+                if (step % STEPS_PER_CLOCK_CHECK == 0) {
+                    attempt(() -> clocks.step(System.currentTimeMillis()));
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
