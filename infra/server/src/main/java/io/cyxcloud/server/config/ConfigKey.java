@@ -4,6 +4,7 @@ import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * Describes one configuration key.
@@ -15,6 +16,7 @@ import java.util.Locale;
  */
 public record ConfigKey(String path, String expected, String defaultValue, String doc) {
     static final String ENVIRONMENT_PREFIX = "CYXCLOUD_";
+    private static final Pattern WORD_BOUNDARY = Pattern.compile("([a-z0-9])([A-Z])");
 
     /** Returns all keys of a configuration record, in declaration order. */
     public static List<ConfigKey> of(Class<? extends Record> type) {
@@ -31,7 +33,9 @@ public record ConfigKey(String path, String expected, String defaultValue, Strin
     /** Returns the name of the environment variable that sets this key. */
     public String environmentVariable() {
         return ENVIRONMENT_PREFIX
-                + path.replaceAll("([a-z0-9])([A-Z])", "$1_$2")
+                + WORD_BOUNDARY
+                        .matcher(path)
+                        .replaceAll("$1_$2")
                         .replace('.', '_')
                         .toUpperCase(Locale.ROOT);
     }

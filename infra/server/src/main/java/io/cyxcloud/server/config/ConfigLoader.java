@@ -2,6 +2,7 @@ package io.cyxcloud.server.config;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.value.TlsFiles;
@@ -22,8 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigLoader {
 
     private final Map<String, String> origins = new HashMap<>();
-    private final List<ConfigKey> keys = ConfigKey.of(CyxConfig.class);
-    private ObjectNode tree = Yaml.MAPPER.createObjectNode();
+    private ObjectNode tree = JsonNodeFactory.instance.objectNode();
     private String fileName = "";
 
     /** Reads keys from a YAML file. */
@@ -51,17 +51,22 @@ public final class ConfigLoader {
 
     /** Reads keys from the variables that start with CYXCLOUD_ followed by a section name. */
     public ConfigLoader environment(Map<String, String> environment) {
+        Map<String, String> variables = new TreeMap<>(environment);
+        variables.keySet().removeIf(name -> !ConfigKey.isEnvironmentVariable(name));
+        if (variables.isEmpty()) {
+            return this;
+        }
+        List<ConfigKey> keys = ConfigKey.of(CyxConfig.class);
         Map<String, String> paths = new HashMap<>();
         keys.forEach(key -> paths.put(key.environmentVariable(), key.path()));
-        new TreeMap<>(environment)
-                .forEach((name, value) -> {
-                    String path = paths.get(name);
-                    if (path != null) {
-                        put(path, value, "environment variable " + name);
-                    } else if (hasSectionPrefix(name)) {
-                        throw unknownVariable(name, paths);
-                    }
-                });
+        variables.forEach((name, value) -> {
+            String path = paths.get(name);
+            if (path != null) {
+                put(path, value, "environment variable " + name);
+            } else if (hasSectionPrefix(name, keys)) {
+                throw unknownVariable(name, paths);
+            }
+        });
         return this;
     }
 
@@ -144,9 +149,10 @@ public final class ConfigLoader {
         origins.put(path, origin);
     }
 
-    private boolean hasSectionPrefix(String variable) {
+    private static boolean hasSectionPrefix(String variable, List<ConfigKey> keys) {
         return keys.stream()
                 .map(key -> key.path().substring(0, key.path().indexOf('.')))
+                .distinct()
                 .map(section -> new ConfigKey(section, "", "", "").environmentVariable() + "_")
                 .anyMatch(variable::startsWith);
     }

@@ -124,7 +124,7 @@ public record RunDirectory(Path root) {
     /** Returns the server that last announced itself here. It may have been killed since. */
     public Optional<ServerInfo> serverInfo() {
         try {
-            return Optional.of(CheckedJson.read(serverFile(), ServerInfo.class));
+            return Optional.of(CheckedJson.read(serverFile(), ServerInfo::fromJson));
         } catch (IOException e) {
             return Optional.empty();
         }

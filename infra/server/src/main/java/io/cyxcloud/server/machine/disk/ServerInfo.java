@@ -1,7 +1,9 @@
 package io.cyxcloud.server.machine.disk;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.server.machine.core.MachineIdentity;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -43,6 +45,21 @@ public record ServerInfo(
         return ProcessHandle.of(pid)
                 .filter(found -> Math.abs(startedAtMs(found) - startedAtMs) < START_TOLERANCE_MS)
                 .isPresent();
+    }
+
+    /** Throws {@link IllegalArgumentException} if a field is missing or invalid. */
+    static ServerInfo fromJson(JsonNode fields) {
+        List<String> directories = new ArrayList<>();
+        for (JsonNode directory : fields.required("directories")) {
+            directories.add(directory.asText());
+        }
+        return new ServerInfo(
+                DiskLabel.machineIn(fields),
+                fields.required("pid").asLong(),
+                fields.required("startedAtMs").asLong(),
+                fields.required("localAddress").asText(),
+                fields.required("endpoint").asText(),
+                directories);
     }
 
     private static long startedAtMs(ProcessHandle process) {

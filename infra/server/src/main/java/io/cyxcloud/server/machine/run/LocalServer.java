@@ -5,7 +5,7 @@ import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.core.MachineIdentity;
 import io.cyxcloud.server.machine.core.Roster;
-import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.server.machine.disk.DiskLabel;
 import io.cyxcloud.server.machine.disk.RosterFile;
 import io.cyxcloud.server.machine.disk.RunDirectory;
 import io.cyxcloud.server.machine.disk.ServerInfo;
@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** A server that runs on this machine, as the commands of the same user (or root) see it. */
@@ -42,10 +43,10 @@ public record LocalServer(RunDirectory run, ServerInfo info) {
     /** Returns the running server that has a directory as a disk, even if that disk has failed. */
     public static Optional<LocalServer> ofDisk(Map<String, String> environment, Path directory) {
         String path = directory.toAbsolutePath().normalize().toString();
-        Optional<MachineIdentity> owner = Disk.in(directory).map(disk -> disk.label().machine());
+        Optional<UUID> owner = DiskLabel.ownerOf(directory).map(MachineIdentity::id);
         return running(environment).stream()
                 .filter(server ->
-                        owner.map(server.info.machine()::equals)
+                        owner.map(server.info.machine().id()::equals)
                                 .orElseGet(() -> server.info.directories().contains(path)))
                 .findFirst();
     }
