@@ -78,6 +78,11 @@ public final class ClockMonitor {
         this.downtimeMsMax = downtimeMax.toMillis();
     }
 
+    /** Returns whether a partition is served that no step has seen yet. Reads no store. */
+    public boolean hasNewPartition() {
+        return !firstServedNs.keySet().containsAll(served.applied(MetadataTable.OBJECTS).keySet());
+    }
+
     /**
      * Checks every served partition once.
      *

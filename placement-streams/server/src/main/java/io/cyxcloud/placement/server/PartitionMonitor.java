@@ -34,9 +34,12 @@ final class PartitionMonitor implements AutoCloseable {
         try (offsets) {
             for (long step = 0; !closed.await(STEP_MS, TimeUnit.MILLISECONDS); step++) {
                 attempt(offsets::step);
-                if (step % STEPS_PER_CLOCK_CHECK == 0) {
-                    attempt(() -> clocks.step(System.currentTimeMillis()));
-                }
+                boolean isDue = step % STEPS_PER_CLOCK_CHECK == 0;
+                attempt(() -> {
+                    if (isDue || clocks.hasNewPartition()) {
+                        clocks.step(System.currentTimeMillis());
+                    }
+                });
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
