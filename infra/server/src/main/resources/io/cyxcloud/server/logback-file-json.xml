@@ -9,6 +9,8 @@
     </rollingPolicy>
     <triggeringPolicy class="ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy">
       <maxFileSize>10MB</maxFileSize>
+      <!-- By default, Logback 1.5.18 checks the size once a minute, however fast the file grows. -->
+      <checkIncrement>0</checkIncrement>
     </triggeringPolicy>
     <encoder class="ch.qos.logback.classic.encoder.JsonEncoder">
       <withSequenceNumber>false</withSequenceNumber>

@@ -9,6 +9,8 @@
     </rollingPolicy>
     <triggeringPolicy class="ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy">
       <maxFileSize>10MB</maxFileSize>
+      <!-- By default, Logback 1.5.18 checks the size once a minute, however fast the file grows. -->
+      <checkIncrement>0</checkIncrement>
     </triggeringPolicy>
     <encoder><pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{24} [%thread] %msg%n</pattern></encoder>
   </appender>

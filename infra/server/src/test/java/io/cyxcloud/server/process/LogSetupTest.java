@@ -53,6 +53,19 @@ class LogSetupTest {
                         line -> assertThat(line).contains("fault"));
     }
 
+    @Test
+    void aBurstDoesNotOutgrowTheFileLimit(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("log");
+        LoggerContext logs = configure(file);
+        String line = "x".repeat(1 << 20);
+        for (int i = 0; i < 12; i++) {
+            logs.getLogger("io.cyxcloud").error(line);
+        }
+        logs.stop();
+        assertThat(Files.readAllLines(directory.resolve("log.1"))).hasSize(10);
+        assertThat(Files.readAllLines(file)).hasSize(2);
+    }
+
     private static LoggerContext configure(Path file) throws Exception {
         LoggerContext logs = new LoggerContext();
         logs.setMDCAdapter(((LoggerContext) LoggerFactory.getILoggerFactory()).getMDCAdapter());

@@ -29,6 +29,7 @@ import io.cyxcloud.placement.runtime.Output;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -63,12 +64,14 @@ public final class ChunkAggregate implements Aggregate<Void> {
     /**
      * Opens a partition.
      *
+     * @param isSweepPaused whether garbage collection should wait
      * @param openView opens the partition's view, given the source of the unavailable nodes
      */
     public ChunkAggregate(
             FoldContext context,
             FoldLimits limits,
             int scannedChunksPerStepMax,
+            BooleanSupplier isSweepPaused,
             Function<Supplier<UnavailableNodes>, ChunkView> openView) {
         this.context = context;
         this.limits = limits.garbage();
@@ -93,7 +96,9 @@ public final class ChunkAggregate implements Aggregate<Void> {
         this.packs = new PackTables(context.rows(), this.limits);
         this.trims = new TrimScan(context.rows(), tables, packs);
         this.view = openView.apply(nodes::unavailable);
-        this.sweepPunctuator = context.punctuator(SWEEP_TICK, this::sweepStep);
+        this.sweepPunctuator =
+                context.punctuator(
+                        SWEEP_TICK, nowMs -> isSweepPaused.getAsBoolean() || sweepStep(nowMs));
         this.scanPunctuator = context.punctuator(SCAN_TICK, _ -> scanStep());
         wakePunctuators();
     }

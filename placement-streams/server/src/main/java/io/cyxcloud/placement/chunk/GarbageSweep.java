@@ -40,6 +40,7 @@ final class GarbageSweep {
             return;
         }
         Map<NodeId, List<ShardId>> deletions = new TreeMap<>();
+        List<QuorumMissing> alarms = new ArrayList<>();
         int budget = CHUNKS_PER_STEP_MAX;
         for (StreamId stream : tables.due(decider.logMs(), STREAMS_PER_STEP_MAX)) {
             StreamRow row = tables.stream(stream);
@@ -54,7 +55,12 @@ final class GarbageSweep {
             tables.replace(stream, row, decision.row());
             for (ChunkDecision chunk : decision.chunks()) {
                 tables.store(chunk);
-                chunk.events().forEach(event -> emit(event, outputs));
+                for (ChunkEvent event : chunk.events()) {
+                    emit(event, outputs);
+                    if (event instanceof QuorumMissing missing) {
+                        alarms.add(missing);
+                    }
+                }
                 for (ShardHolder copy : chunk.deletions()) {
                     deletions
                             .computeIfAbsent(copy.node(), _ -> new ArrayList<>())
@@ -63,16 +69,18 @@ final class GarbageSweep {
             }
         }
         deletions.forEach((node, shards) -> outputs.addDeletions(node, shards, decider.logMs()));
+        if (!alarms.isEmpty()) {
+            LOG.error(
+                    "{} committed chunks have too few acknowledged shards in the log; the first, {},"
+                            + " has {}. Their QuorumMissing events name them all",
+                    alarms.size(),
+                    alarms.getFirst().chunk(),
+                    alarms.getFirst().storedCount());
+        }
     }
 
     /** A chunk is released once and becomes overdue once, so these event ids are unique. */
     private static void emit(ChunkEvent event, ChunkOutputs outputs) {
-        if (event instanceof QuorumMissing missing) {
-            LOG.error(
-                    "chunk {} is committed, but only {} of its shards are acknowledged in the log",
-                    missing.chunk(),
-                    missing.storedCount());
-        }
         boolean isHealthChange =
                 !(event instanceof QuorumMissing || event instanceof ChunkReleased);
         outputs.addEvent(event, isHealthChange ? "overdue/" : "");

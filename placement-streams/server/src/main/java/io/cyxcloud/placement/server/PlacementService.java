@@ -70,7 +70,8 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
     private final RestartBackoff backoff = new RestartBackoff("a placement stream thread");
     private final RestoreProgress restores = new RestoreProgress();
     private final StreamsOwners owners;
-    private final ServedPartitions served = new ServedPartitions();
+    private final ServedPartitions served =
+            new ServedPartitions(new StartupPause(this::isSettled, System::nanoTime)::isActive);
     private final KafkaEndOffsets endOffsets;
     private final MetadataRoute queries;
     private final QueryServer server;

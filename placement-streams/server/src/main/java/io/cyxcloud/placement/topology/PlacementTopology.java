@@ -123,6 +123,7 @@ public final class PlacementTopology {
                             context,
                             limits,
                             ChunkAggregate.SCANNED_CHUNKS_PER_STEP_MAX,
+                            served::isStarting,
                             unavailable ->
                                     served.openChunks(
                                             partition,

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,26 @@ public final class ServedPartitions {
     private final Map<Integer, ChunkView> chunks = new ConcurrentHashMap<>();
     private final Map<Integer, IdentityView> identities = new ConcurrentHashMap<>();
     private final LogEvidence evidence = new LogEvidence();
+    private final BooleanSupplier isStarting;
+
+    /** Creates the registry of a process that has nothing to restore. */
+    public ServedPartitions() {
+        this(() -> false);
+    }
+
+    /**
+     * Creates the registry of a metadata instance.
+     *
+     * @param isStarting see {@link #isStarting}; must not block
+     */
+    public ServedPartitions(BooleanSupplier isStarting) {
+        this.isStarting = isStarting;
+    }
+
+    /** Returns whether the process is still restoring the partitions that it started with. */
+    public boolean isStarting() {
+        return isStarting.getAsBoolean();
+    }
 
     /** Returns the evidence that the tasks have collected about the log. */
     public LogEvidence evidence() {

@@ -264,6 +264,7 @@ class NodeFailureModelTest {
                                 context,
                                 limits,
                                 CHUNKS_PER_STEP_MAX,
+                                here::isStarting,
                                 unavailable ->
                                         here.openChunks(
                                                 0,

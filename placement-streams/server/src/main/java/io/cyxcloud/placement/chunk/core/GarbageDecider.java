@@ -39,7 +39,7 @@ public record GarbageDecider(
      * The changes to a stream and its chunks.
      *
      * @param row the stream's new row; null to remove it
-     * @param cost the work done, in chunk rows
+     * @param cost the work done, in chunks
      */
     public record StreamDecision(@Nullable StreamRow row, List<ChunkDecision> chunks, int cost) {
         private StreamDecision(@Nullable StreamRow row) {
@@ -105,7 +105,7 @@ public record GarbageDecider(
             Map<Integer, ChunkRow> page = new HashMap<>();
             state.chunks(stream, first, count)
                     .forEach(chunk -> page.put(chunk.index(), chunk.row()));
-            cost += page.size();
+            cost += count; // A chunk without a row costs an event.
             for (int index = first; index < first + count; index++) {
                 ChunkId id = new ChunkId(stream, index);
                 ChunkRow before = page.getOrDefault(index, ChunkRow.EMPTY);
