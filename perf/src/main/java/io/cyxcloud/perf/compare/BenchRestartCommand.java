@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
                 "Measure the time from kill -9 to the first GET, with and without local state.",
         footer = {
             "Starts a development cluster in a temporary directory and appends commits to its log."
-                    + " The default run takes about 20 minutes per checkout, and 20 GB of disk space.",
+                    + " The default run takes about 30 minutes and 20 GB of disk space.",
             "Exit code: 0 on success, even if a target is missed; 1 if a server failed; 2 for"
                     + " invalid options."
         })
