@@ -34,6 +34,7 @@ class ServerGrowthIT {
             cluster.load().verifyAll();
 
             var _ = first.server().output("machine", "drain", "m1");
+            cluster.awaitEncoded("RS(5,4)"); // from m1, which has no log replica any longer
             cluster.resumed("m1 drained");
             cluster.withdraw(first);
             var _ = cluster.anyServer().output("machine", "remove", "--yes", "m1");
