@@ -1,6 +1,7 @@
 package io.cyxcloud.server.machine.run;
 
 import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
@@ -194,11 +195,22 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                             .filter(disk -> !isNodeRunning(disk) || !isInClusterMap(disk))
                             .findFirst()
                             .map(disk -> "disk " + disk + " is not in service yet")
+                            .or(this::lostNodeInUse)
                             .or(() -> StartupBuckets.create(config, context.metadata(config)));
             gatewayPending = pending;
             return pending;
         });
         return config;
+    }
+
+    /** After {@code --resume}, the map shows the lost nodes as healthy until they are retired. */
+    private Optional<String> lostNodeInUse() {
+        ClusterMap map = context.cluster().map();
+        return Retirement.pending(roster.current(), map).stream()
+                .flatMap(retirement -> map.node(retirement.node()).stream())
+                .filter(node -> node.health().acceptsShards())
+                .findFirst()
+                .map(node -> "the lost disk " + node.id() + " is being removed");
     }
 
     /** Waits without reporting, and without failing a role because the brokers are away. */
