@@ -118,12 +118,13 @@ final class RepairTargets {
 
     /**
      * Counts an index on one of its nodes, preferring an unoccupied node in the emptiest datacenter
-     * and host.
+     * and host. A copy on a draining node comes last: the copy that was made from it is not spare.
      */
     private void count(List<NodeInfo> nodes) {
         nodes.stream()
                 .min(
-                        Comparator.comparing((NodeInfo node) -> occupied.contains(node.id()))
+                        Comparator.comparing(NodeInfo::isDraining)
+                                .thenComparing(node -> occupied.contains(node.id()))
                                 .thenComparingInt(
                                         node -> FailureDomain.DATACENTER.countWith(node, counted))
                                 .thenComparingInt(

@@ -51,6 +51,8 @@ final class ServerCluster implements AutoCloseable {
                     "-XX:+UnlockDiagnosticVMOptions",
                     "-XX:-BytecodeVerificationRemote");
 
+    private static final long LAST_BYTES_TO_ENCODE = 32L << 20;
+
     /** Receives the servers' output after a failure. */
     private static final Path KEPT_LOGS = Path.of("target", "server-logs");
 
@@ -222,6 +224,12 @@ final class ServerCluster implements AutoCloseable {
 
     /** Waits until all data is in this scheme, which must also be the one for new data. */
     void awaitEncoded(String scheme) throws IOException, InterruptedException {
+        // The time depends on the amount of data, so the bound applies to each half of it.
+        long left = bytesLeft(awaitStatus(status -> assertThat(bytesLeft(status)).isNotNegative()));
+        while (left > LAST_BYTES_TO_ENCODE) {
+            long half = left / 2;
+            left = bytesLeft(awaitStatus(status -> assertThat(bytesLeft(status)).isBetween(0L, half)));
+        }
         var _ =
                 awaitStatus(status -> {
                     JsonNode encoding = status.path("encoding");
@@ -229,6 +237,10 @@ final class ServerCluster implements AutoCloseable {
                     assertThat(encoding.path("schemes").findValuesAsText("scheme"))
                             .containsOnly(scheme);
                 });
+    }
+
+    private static long bytesLeft(JsonNode status) {
+        return status.at("/encoding/bytesLeft").asLong(-1);
     }
 
     /** Waits until a status that was read after this call passes a check, and returns it. */

@@ -33,8 +33,9 @@ class ServerGrowthIT {
             cluster.awaitEncoded("RS(8,4)");
             cluster.load().verifyAll();
 
+            var _ = first.server().output("machine", "drain", "--no-wait", "m1");
+            cluster.awaitEncoded("RS(5,4)"); // from m1, which gives up its log replica meanwhile
             var _ = first.server().output("machine", "drain", "m1");
-            cluster.awaitEncoded("RS(5,4)"); // from m1, which has no log replica any longer
             cluster.resumed("m1 drained");
             cluster.withdraw(first);
             var _ = cluster.anyServer().output("machine", "remove", "--yes", "m1");
