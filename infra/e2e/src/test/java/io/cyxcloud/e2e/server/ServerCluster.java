@@ -228,7 +228,10 @@ final class ServerCluster implements AutoCloseable {
         long left = bytesLeft(awaitStatus(status -> assertThat(bytesLeft(status)).isNotNegative()));
         while (left > LAST_BYTES_TO_ENCODE) {
             long half = left / 2;
-            left = bytesLeft(awaitStatus(status -> assertThat(bytesLeft(status)).isBetween(0L, half)));
+            left =
+                    bytesLeft(
+                            awaitStatus(
+                                    status -> assertThat(bytesLeft(status)).isBetween(0L, half)));
         }
         var _ =
                 awaitStatus(status -> {
