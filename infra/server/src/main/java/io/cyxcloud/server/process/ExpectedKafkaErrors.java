@@ -17,7 +17,7 @@ public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
                 switch (event.getLoggerName()) {
                     // A new replica reports each partition that it creates.
                     case "state.change.logger" ->
-                            String.valueOf(event.getMessage())
+                            String.valueOf(event.getFormattedMessage())
                                     .endsWith("to exist, but it was missing. Creating...");
                     // A request has arrived during an election. Its sender retries.
                     case "kafka.server.ControllerApis" -> isNotController(event);

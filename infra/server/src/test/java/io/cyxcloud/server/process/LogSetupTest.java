@@ -41,6 +41,8 @@ class LogSetupTest {
         Logger controller = logs.getLogger("kafka.server.ControllerApis");
 
         changes.error(
+                "{}{}",
+                "[Broker id=1] ",
                 "Expected partition a-0 with topic id b to exist, but it was missing. Creating...");
         changes.error("offline log directory");
         controller.error("election", new CompletionException(new NotControllerException("")));
