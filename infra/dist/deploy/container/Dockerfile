@@ -5,6 +5,8 @@ RUN useradd --uid 10001 --user-group --home-dir /var/lib/cyxcloud cyxcloud \
  && install -d -o cyxcloud -g cyxcloud /var/lib/cyxcloud /etc/cyxcloud /data /data1 /data2 /data3 /data4
 COPY . /opt/cyxcloud
 RUN ln -s /opt/cyxcloud/cyxcloud /usr/bin/cyxcloud
+# Without it, the JVM cannot pass on object keys and file names that are not ASCII.
+ENV LANG=C.UTF-8
 USER cyxcloud
 WORKDIR /var/lib/cyxcloud
 ENTRYPOINT ["/opt/cyxcloud/deploy/container/enter"]
