@@ -10,7 +10,7 @@ import io.vertx.core.net.HostAndPort;
 import java.util.Map;
 
 /**
- * Answers health checks, and redirects browsers from the root to the console.
+ * Answers health checks, and redirects browsers and admin commands to the console.
  *
  * <p>It takes only unsigned GET and HEAD requests without a query or a body, whose host names no
  * bucket. Buckets named {@code healthz} or {@code minio} therefore stay usable. These requests
@@ -60,6 +60,7 @@ final class ProbeHandler {
         }
         String path = String.valueOf(request.path());
         return checks.containsKey(path)
+                || (path.equals(Probes.ADMIN_PATH) && !host.isEmpty() && !console.isEmpty())
                 || (path.equals("/")
                         && !host.isEmpty()
                         && !console.isEmpty()

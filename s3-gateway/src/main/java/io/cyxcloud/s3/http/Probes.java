@@ -11,6 +11,11 @@ import java.util.concurrent.CompletableFuture;
  * @param console the console's URL, or its port on the request's host; empty for no redirect
  */
 public record Probes(Probe isAlive, Probe isReadable, Probe isReady, String console) {
+    /**
+     * Leads admin commands to the console. It cannot be a bucket's path, because of the underscore.
+     */
+    public static final String ADMIN_PATH = "/_cyx/admin";
+
     /** One health check. Thread-safe. */
     public interface Probe {
         Probe PASSING = () -> CompletableFuture.completedFuture(true);

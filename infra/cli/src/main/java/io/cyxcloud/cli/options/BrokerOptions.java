@@ -85,6 +85,11 @@ public final class BrokerOptions {
         return bootstrap != null || config.isGiven();
     }
 
+    /** Returns whether any of these options is given. */
+    public boolean isGiven() {
+        return data != null || hasOverrides();
+    }
+
     /** Returns the dev cluster's directory, which may not exist. */
     public Path data() {
         return data == null ? Path.of("data") : data;

@@ -152,6 +152,16 @@ public final class SigV4 {
      */
     public Credential verifyForm(
             RequestHead head, byte[] form, Credentials credentials, long nowMs) {
+        return verifyWithBody(FORM_SERVICES, head, form, credentials, nowMs);
+    }
+
+    /** Like {@link #verifyForm}, for a request to one of the given global services. */
+    public Credential verifyWithBody(
+            Set<String> services,
+            RequestHead head,
+            byte[] form,
+            Credentials credentials,
+            long nowMs) {
         String authorization = authorization(head);
         if (authorization == null) {
             throw S3Error.ACCESS_DENIED.failure("Request is missing Authentication Token");
@@ -159,11 +169,11 @@ public final class SigV4 {
         SignatureClaim claim = SignatureClaim.ofHeader(authorization);
         String amzDate = date(head);
         SigningScope scope = claim.scope();
-        if (!FORM_SERVICES.contains(scope.service())) {
+        if (!services.contains(scope.service())) {
             throw SignatureClaim.malformed(
                     false,
                     "incorrect service \"%s\"; expecting one of %s"
-                            .formatted(scope.service(), FORM_SERVICES));
+                            .formatted(scope.service(), services));
         }
         checkDate(claim, amzDate);
         var _ = checkTime(head.query(), false, amzDate, nowMs);

@@ -1,0 +1,224 @@
+package io.cyxcloud.server.admin.job;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.server.admin.api.AdminCluster;
+import io.cyxcloud.server.admin.api.AdminException;
+import io.cyxcloud.server.admin.api.Caller;
+import io.cyxcloud.server.admin.api.Documents;
+import io.cyxcloud.server.admin.api.Endpoint;
+import io.cyxcloud.server.admin.api.Route;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the jobs of one process, each on a virtual thread. Jobs end with the process, so they must
+ * be safe to repeat. Thread-safe.
+ */
+public final class Jobs implements AutoCloseable {
+    static final int RUNNING_MAX = 16;
+
+    /** One user must not be able to block the jobs of all others. */
+    static final int RUNNING_PER_OWNER_MAX = 4;
+
+    private static final int ENDED_MAX = 100;
+    private static final Duration POLL_WAIT = Duration.ofSeconds(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+    private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
+
+    /** A job's work. An interrupt cancels it. */
+    public interface Work {
+        Outcome run(Progress progress) throws IOException, InterruptedException;
+    }
+
+    /** Receives the number of finished items, and their total or 0. */
+    public interface Progress {
+        void set(long done, long total);
+    }
+
+    /** A summary for people, and a report of bounded size. */
+    public record Outcome(String message, Record result) {}
+
+    private final SequencedMap<String, Entry> entries = new LinkedHashMap<>(); // guarded by this
+
+    /** Returns the jobs of a cluster view. */
+    public static Jobs of(AdminCluster cluster) throws IOException, InterruptedException {
+        return cluster.shared(Jobs.class, Jobs::new);
+    }
+
+    /** Returns the routes of {@link JobApi}. */
+    public static List<Route<?, ?>> routes(AdminCluster cluster) {
+        return List.of(
+                Route.of(JobApi.LIST, (caller, _) -> of(cluster).list(caller)),
+                Route.of(JobApi.GET, (caller, job) -> of(cluster).find(caller, job.id()).await()),
+                Route.of(
+                        JobApi.CANCEL,
+                        (caller, job) -> of(cluster).find(caller, job.id()).cancel().await()));
+    }
+
+    /**
+     * Starts a job.
+     *
+     * @throws AdminException if too many are running
+     */
+    public synchronized JobApi.Job start(
+            Caller caller, Endpoint<?, JobApi.Job> endpoint, String description, Work work) {
+        List<Entry> running = entries.values().stream().filter(Entry::isRunning).toList();
+        if (running.size() >= RUNNING_MAX
+                || running.stream().filter(entry -> entry.belongsTo(caller)).count()
+                        >= RUNNING_PER_OWNER_MAX) {
+            throw new AdminException(
+                    429, "too many jobs are running; wait for one to end, or cancel one");
+        }
+        entries.reversed().values().stream()
+                .filter(entry -> !entry.isRunning())
+                .skip(ENDED_MAX)
+                .toList()
+                .forEach(entry -> entries.remove(entry.id));
+        Entry entry = new Entry(caller, endpoint.id(), description, work);
+        entries.put(entry.id, entry);
+        JobApi.Job started = entry.view(false);
+        entry.thread.start();
+        return started;
+    }
+
+    synchronized JobApi.JobList list(Caller caller) {
+        return new JobApi.JobList(
+                entries.reversed().values().stream()
+                        .filter(entry -> entry.isVisibleTo(caller))
+                        .map(entry -> entry.view(false))
+                        .toList());
+    }
+
+    synchronized Entry find(Caller caller, String id) {
+        Entry entry = entries.get(id);
+        if (entry == null || !entry.isVisibleTo(caller)) {
+            throw AdminException.notFound(
+                    "there is no job "
+                            + id
+                            + ". Jobs end when their console restarts; it is safe to start one again");
+        }
+        return entry;
+    }
+
+    @Override
+    public void close() {
+        List<Entry> all;
+        synchronized (this) {
+            all = entries.values().stream().map(Entry::cancel).toList();
+        }
+        try {
+            for (Entry entry : all) {
+                entry.thread.join(STOP_TIMEOUT);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** One job. Its mutable fields are guarded by its monitor. */
+    static final class Entry {
+        private final String id = UUID.randomUUID().toString();
+        private final Caller owner;
+        private final String kind;
+        private final String description;
+        private final Thread thread;
+        private JobApi.State state = JobApi.State.RUNNING;
+        private boolean cancelled;
+        private long endedMs;
+        private long done;
+        private long total;
+        private String message = "";
+        private @Nullable JsonNode result;
+
+        private Entry(Caller owner, String kind, String description, Work work) {
+            this.owner = owner;
+            this.kind = kind;
+            this.description = description;
+            this.thread = Thread.ofVirtual().name("admin-job").unstarted(() -> run(work));
+        }
+
+        private void run(Work work) {
+            try {
+                Outcome outcome = work.run(this::progress);
+                end(outcome.message(), Documents.toJson(outcome.result()));
+            } catch (IOException | InterruptedException | RuntimeException e) {
+                Optional<AdminException> expected = AdminException.of(e);
+                if (expected.isEmpty() && !isCancelled()) {
+                    LOG.error("job failed: {}", description, e);
+                }
+                end(
+                        expected.map(Throwable::getMessage)
+                                .orElse("internal error; see the console's log for details"),
+                        null);
+            }
+        }
+
+        private synchronized void progress(long doneNow, long totalNow) {
+            done = doneNow;
+            total = totalNow;
+        }
+
+        private synchronized void end(String summary, @Nullable JsonNode report) {
+            state =
+                    report != null
+                            ? JobApi.State.SUCCEEDED
+                            : cancelled ? JobApi.State.CANCELLED : JobApi.State.FAILED;
+            message =
+                    state == JobApi.State.CANCELLED
+                            ? "cancelled; the changes made so far remain"
+                            : summary;
+            result = report;
+            endedMs = System.currentTimeMillis();
+        }
+
+        synchronized Entry cancel() {
+            cancelled = true;
+            thread.interrupt();
+            return this;
+        }
+
+        JobApi.Job await() throws InterruptedException {
+            thread.join(POLL_WAIT);
+            return view(true);
+        }
+
+        private synchronized boolean isCancelled() {
+            return cancelled;
+        }
+
+        private synchronized boolean isRunning() {
+            return state == JobApi.State.RUNNING;
+        }
+
+        private boolean belongsTo(Caller caller) {
+            return owner.credential().arn().equals(caller.credential().arn());
+        }
+
+        private boolean isVisibleTo(Caller caller) {
+            return belongsTo(caller) || caller.isAllowed(JobApi.MANAGE_ALL, "*");
+        }
+
+        private synchronized JobApi.Job view(boolean withResult) {
+            return new JobApi.Job(
+                    id,
+                    kind,
+                    description,
+                    owner.name(),
+                    state,
+                    owner.nowMs(),
+                    endedMs,
+                    done,
+                    total,
+                    message,
+                    withResult ? result : null);
+        }
+    }
+}
