@@ -48,7 +48,7 @@ gateway:
 
 console:
   replicas: 1
-  resources: {requests: {cpu: 50m, memory: 768Mi}, limits: {memory: 768Mi}}
+  resources: {requests: {cpu: 100m, memory: 1536Mi}, limits: {memory: 1536Mi}}
 
 # Relays give access to external nodes that cannot accept connections, for example behind NAT. Each
 # relay has its own address. Those nodes and the gateways must use the same name for it (node.relays).

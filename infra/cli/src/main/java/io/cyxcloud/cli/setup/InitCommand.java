@@ -110,7 +110,7 @@ public final class InitCommand implements Callable<Integer> {
         }
         out.printf(
                 "copy to every process: its certificate and key, and %s%n", pki.resolve("ca.crt"));
-        out.printf("also copy to gateways: %s and %s%n", secrets.credentials(), keys);
+        out.printf("also copy to gateways and consoles: %s and %s%n", secrets.credentials(), keys);
         out.printf("also copy to metadata instances: %s%n", keys);
         out.printf(
                 "do not deploy %s; store it safely, with a backup of %s%n",

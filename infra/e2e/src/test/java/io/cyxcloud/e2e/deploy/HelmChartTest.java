@@ -146,6 +146,7 @@ class HelmChartTest {
                         "pki/gateway-cyx-gateway-1.crt",
                         "pki/gateway-cyx-gateway-1.key");
         assertThat(secrets.get("Secret", "cyx-placement").get("data").has("master.key")).isTrue();
+        assertThat(secrets.get("Secret", "cyx-console").get("data").has("master.key")).isTrue();
         assertThat(secrets.get("Secret", "cyx-node").get("data").has("master.key")).isFalse();
     }
 

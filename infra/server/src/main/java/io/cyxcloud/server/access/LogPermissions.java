@@ -119,16 +119,10 @@ public final class LogPermissions {
                             .read(Topics.USAGE_EVENTS, Topics.SETTLEMENT_EVENTS)
                             .add(TOPIC, Scope.EXTERNAL, "", READ)
                             .add(GROUP, Scope.OWN, ANALYST_GROUP, READ);
-            // The metadata client opens a producer even if it only sends queries.
-            case CONSOLE ->
-                    new Grants()
-                            .add(TOPIC, Scope.PREFIX, "cyx.", READ, DESCRIBE_CONFIGS)
-                            .add(TOPIC, Scope.PREFIX, "cyx-", DESCRIBE)
-                            .add(GROUP, Scope.PREFIX, "cyx-", DESCRIBE)
-                            .any(CLUSTER, IDEMPOTENT_WRITE, DESCRIBE);
             case PLACEMENT -> owner().any(CLUSTER, IDEMPOTENT_WRITE, DESCRIBE, DESCRIBE_CONFIGS);
             // Not CLUSTER_ACTION, with which a client could act as a broker or a controller.
-            case OPERATOR ->
+            // The console serves the admin API, which does all that an operator does.
+            case OPERATOR, CONSOLE ->
                     owner().any(CLUSTER, IDEMPOTENT_WRITE, DESCRIBE, DESCRIBE_CONFIGS)
                             .any(CLUSTER, ALTER, ALTER_CONFIGS);
             case BROKER -> owner().any(CLUSTER, ALL);

@@ -38,13 +38,16 @@ class LogPermissionsTest {
     @Test
     void observersWriteToNoTopicOfTheLog() {
         for (PeerRole role :
-                List.of(
-                        PeerRole.ANALYST,
-                        PeerRole.CONSOLE,
-                        PeerRole.PROJECTION,
-                        PeerRole.NOTIFICATIONS)) {
+                List.of(PeerRole.ANALYST, PeerRole.PROJECTION, PeerRole.NOTIFICATIONS)) {
+
             assertThat(topics(role, AclOperation.WRITE)).as("%s", role).isEmpty();
         }
+    }
+
+    @Test
+    void theConsoleHasTheOperatorsPermissions() {
+        assertThat(LogPermissions.grants(PeerRole.CONSOLE))
+                .isEqualTo(LogPermissions.grants(PeerRole.OPERATOR));
     }
 
     @Test

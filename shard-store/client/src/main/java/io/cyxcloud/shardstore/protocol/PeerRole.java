@@ -12,6 +12,7 @@ public enum PeerRole {
     /** Forwards connections and has no shard permissions. */
     RELAY,
     BROKER,
+    /** Serves the admin API, and therefore has an operator's permissions. */
     CONSOLE,
     PROJECTION,
     NOTIFICATIONS,
@@ -21,34 +22,34 @@ public enum PeerRole {
     /** Returns whether the role may store shards. */
     public boolean mayPut() {
         return switch (this) {
-            case NODE, GATEWAY, PLACEMENT, REPAIR, OPERATOR -> true;
-            case RELAY, BROKER, CONSOLE, PROJECTION, NOTIFICATIONS, ANALYST -> false;
+            case NODE, GATEWAY, PLACEMENT, REPAIR, OPERATOR, CONSOLE -> true;
+            case RELAY, BROKER, PROJECTION, NOTIFICATIONS, ANALYST -> false;
         };
     }
 
     /** Returns whether the role may read and stat shards. */
     public boolean mayGet() {
         return switch (this) {
-            case NODE, GATEWAY, PLACEMENT, REPAIR, OPERATOR -> true;
-            case RELAY, BROKER, CONSOLE, PROJECTION, NOTIFICATIONS, ANALYST -> false;
+            case NODE, GATEWAY, PLACEMENT, REPAIR, OPERATOR, CONSOLE -> true;
+            case RELAY, BROKER, PROJECTION, NOTIFICATIONS, ANALYST -> false;
         };
     }
 
     /** Returns whether the role may delete shards. */
     public boolean mayDelete() {
         return switch (this) {
-            case PLACEMENT, REPAIR, OPERATOR -> true;
+            case PLACEMENT, REPAIR, OPERATOR, CONSOLE -> true;
             case NODE, GATEWAY, RELAY -> false;
-            case BROKER, CONSOLE, PROJECTION, NOTIFICATIONS, ANALYST -> false;
+            case BROKER, PROJECTION, NOTIFICATIONS, ANALYST -> false;
         };
     }
 
     /** Returns whether the role may list and verify shards. */
     public boolean mayInspect() {
         return switch (this) {
-            case NODE, PLACEMENT, REPAIR, OPERATOR -> true;
+            case NODE, PLACEMENT, REPAIR, OPERATOR, CONSOLE -> true;
             case GATEWAY, RELAY -> false;
-            case BROKER, CONSOLE, PROJECTION, NOTIFICATIONS, ANALYST -> false;
+            case BROKER, PROJECTION, NOTIFICATIONS, ANALYST -> false;
         };
     }
 
