@@ -1,5 +1,6 @@
 package io.cyxcloud.e2e.support;
 
+import io.cyxcloud.server.admin.api.Endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -41,7 +42,7 @@ public final class ConsoleClient implements AutoCloseable {
                         .toString();
         String set =
                 client.send(
-                                request("session")
+                                request("/sign-in")
                                         .header("Content-Type", "application/json")
                                         .POST(BodyPublishers.ofString(pair))
                                         .build(),
@@ -64,7 +65,7 @@ public final class ConsoleClient implements AutoCloseable {
     }
 
     private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(console.resolve("/api/" + path))
+        return HttpRequest.newBuilder(console.resolve(path.startsWith("/") ? path : Endpoint.PREFIX + "/" + path))
                 .timeout(TIMEOUT)
                 .header("Cookie", cookie);
     }

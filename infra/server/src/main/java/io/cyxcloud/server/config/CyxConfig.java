@@ -453,12 +453,7 @@ public record CyxConfig(
             @Doc("port to listen on; dev chooses a free port if this one is in use")
                     @Default("9001")
                     @Range(min = 0, max = 65_535)
-                    int port,
-            @Doc(
-                            "file in the format of gateway.credentials, with a key pair that can"
-                                    + " view cluster health but no stored data; empty: none")
-                    @Default("")
-                    String healthCredentials) {}
+                    int port) {}
 
     /** Settings of the PostgreSQL projection. */
     public record Projection(

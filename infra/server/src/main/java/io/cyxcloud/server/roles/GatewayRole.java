@@ -386,7 +386,7 @@ final class GatewayRole {
                 config.gateway().bucketsPerUserMax());
     }
 
-    private static Regions regions(CyxConfig config) {
+    static Regions regions(CyxConfig config) {
         return new Regions(
                 config.gateway().region(),
                 RegionSection.datacenters(config.cluster()),

@@ -1,49 +1,51 @@
 package io.cyxcloud.server.console.core;
 
-import io.cyxcloud.events.memory.BoundedMaps;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import io.cyxcloud.events.memory.BoundedMaps;
 
 /**
- * Console sessions. A session expires after a fixed time regardless of use, and the oldest is
- * evicted when the limit is reached. Thread-safe.
+ * Console sessions. A session expires at a fixed time regardless of use. At a limit, the oldest session ends; each owner has its own limit, so that one user cannot sign out the others. Thread-safe.
  */
 public final class Sessions {
-    private final long lifetimeMs;
-    private final Map<String, Session> sessions;
-
-    private record Session(ConsoleAccessLevel accessLevel, long expiresAtMs) {}
-
     /**
-     * Creates an empty session table.
+     * A session. It holds a key, not permissions, so a revoked key or changed policy applies at once.
      *
-     * @param lifetimeMs session lifetime in ms
+     * @param sessionToken the token of a temporary key; otherwise null
+     * @param csrfToken must accompany every request that changes something
+     * @param expiresMs Unix ms
      */
-    public Sessions(int sessionsMax, long lifetimeMs) {
-        this.lifetimeMs = lifetimeMs;
+    public record Login(String ownerId, String accessKey, String secret, @Nullable String sessionToken, String csrfToken, long expiresMs) {
+        /** Omits the secrets. */
+        @Override
+        public String toString() { return "Login[" + accessKey + "]"; }
+    }
+
+    private final int perOwnerMax;
+    private final SequencedMap<String, Login> sessions;
+
+    public Sessions(int sessionsMax, int perOwnerMax) {
+        this.perOwnerMax = perOwnerMax;
         this.sessions = BoundedMaps.fifo(sessionsMax);
     }
 
-    /**
-     * Starts a session.
-     *
-     * @param token an unguessable session token
-     */
-    public synchronized void begin(String token, ConsoleAccessLevel accessLevel, long nowMs) {
-        sessions.put(token, new Session(accessLevel, nowMs + lifetimeMs));
+    /** Starts a session under an unguessable token. */
+    public synchronized void begin(String token, Login login) {
+        sessions.reversed().entrySet().stream().filter(other -> other.getValue().ownerId().equals(login.ownerId())).skip(perOwnerMax - 1L).map(Map.Entry::getKey).toList().forEach(sessions::remove);
+        sessions.put(token, login);
     }
 
-    /** Returns the session's access level, or empty if it is unknown or has expired. */
-    public synchronized Optional<ConsoleAccessLevel> accessLevel(String token, long nowMs) {
-        Session session = sessions.get(token);
-        if (session != null && session.expiresAtMs <= nowMs) {
+    /** Returns a session, or empty if it is unknown or has expired. */
+    public synchronized Optional<Login> find(String token, long nowMs) {
+        Login login = sessions.get(token);
+        if (login != null && login.expiresMs() <= nowMs) {
             sessions.remove(token);
-            session = null;
+            return Optional.empty();
         }
-        return Optional.ofNullable(session).map(Session::accessLevel);
+        return Optional.ofNullable(login);
     }
 
-    public synchronized void end(String token) {
-        sessions.remove(token);
-    }
+    public synchronized void end(String token) { sessions.remove(token); }
 }

@@ -1,79 +1,78 @@
 package io.cyxcloud.server.console.http;
 
+import java.io.IOException;
+import java.util.Properties;
+import io.vertx.core.http.HttpServerResponse;
+import java.io.ByteArrayInputStream;
+import java.util.Optional;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.List;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Router;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.util.List;
-import java.util.Map;
 
 /**
- * The fixed set of pages, scripts and styles that the console serves from the class path. Vert.x's
- * static handler is not used: it would unpack the files to disk and expose the classes beside them.
+ * Serves the console's pages, scripts and styles from the class path, and the libraries in WebJars as {@code /vendor/ARTIFACT/PATH}. Vert.x's static handler is not used: it would unpack the files to disk and expose the classes beside them.
  */
 final class Assets {
-    private static final Map<String, String> TYPES =
-            Map.of(
-                    "html",
-                    "text/html; charset=utf-8",
-                    "css",
-                    "text/css; charset=utf-8",
-                    "js",
-                    "text/javascript; charset=utf-8",
-                    "svg",
-                    "image/svg+xml");
+    private static final Map<String, String> TYPES = Map.of("html", "text/html; charset=utf-8", "css", "text/css; charset=utf-8", "js", "text/javascript; charset=utf-8", "svg", "image/svg+xml");
 
-    private static final List<String> FILES =
-            List.of(
-                    "index.html",
-                    "console.css",
-                    "app.js",
-                    "page.js",
-                    "moment.js",
-                    "overview.js",
-                    "plot.js",
-                    "events.js",
-                    "objects.js",
-                    "users.js",
-                    "icon.svg");
+    /** No segment starts with a dot, so a path cannot leave its directory. */
+    private static final String OWN = "/|(/[a-z][a-z0-9-]*)+\\.(html|css|js|svg)";
+
+    /** A library's demo pages must not run in the console's origin. */
+    private static final String VENDOR = "/vendor/[a-z][\\w-]*(/\\w[\\w.-]*)+\\.(css|js)";
+
+    private static final String VENDOR_PREFIX = "/vendor/";
 
     private Assets() {}
 
-    /** Adds a GET and HEAD route for each file. */
     static void addRoutes(Router router) {
-        for (String name : FILES) {
-            add(router, "/" + name, name);
+        for (String pattern : List.of(VENDOR, OWN)) {
+            router.routeWithRegex(pattern).method(HttpMethod.GET).method(HttpMethod.HEAD).handler(Assets::serve);
         }
-        add(router, "/", "index.html");
     }
 
-    private static void add(Router router, String path, String name) {
-        Buffer bytes = Buffer.buffer(read(name));
-        String type = TYPES.get(name.substring(name.indexOf('.') + 1));
-        router.route(path)
-                .method(HttpMethod.GET)
-                .method(HttpMethod.HEAD)
-                .handler(call -> {
-                    // Vert.x omits the body for HEAD.
-                    var _ =
-                            call.response()
-                                    .putHeader("Content-Type", type)
-                                    .putHeader("Content-Length", String.valueOf(bytes.length()))
-                                    .end(bytes);
-                });
+    private static void serve(RoutingContext call) {
+        String path = call.normalizedPath().equals("/") ? "/index.html" : call.normalizedPath();
+        var _ = call.vertx().executeBlocking(() -> read(path)).onFailure(call::fail).onSuccess(found -> found.ifPresentOrElse(bytes -> respond(call, path, bytes), () -> call.fail(404)));
     }
 
-    private static byte[] read(String name) {
-        try (InputStream in =
-                Assets.class.getResourceAsStream("/io/cyxcloud/server/console/" + name)) {
-            if (in == null) {
-                throw new IllegalStateException(name + " is not on the class path");
-            }
-            return in.readAllBytes();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private static void respond(RoutingContext call, String path, byte[] bytes) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes);
+        String tag = "\"%x-%x\"".formatted(checksum.getValue(), bytes.length);
+        HttpServerResponse response = call.response().putHeader("Cache-Control", "no-cache").putHeader("ETag", tag);
+        if (tag.equals(call.request().getHeader("If-None-Match"))) {
+            var _ = response.setStatusCode(304).end();
+            return;
+        }
+        // Vert.x omits the body for HEAD.
+        var _ = response.putHeader("Content-Type", TYPES.get(path.substring(path.lastIndexOf('.') + 1))).putHeader("Content-Length", String.valueOf(bytes.length)).end(Buffer.buffer(bytes));
+    }
+
+    private static Optional<byte[]> read(String path) throws IOException {
+        if (!path.startsWith(VENDOR_PREFIX)) {
+            return resource("/io/cyxcloud/server/console" + path);
+        }
+        int slash = path.indexOf('/', VENDOR_PREFIX.length());
+        if (slash < 0) {
+            return Optional.empty();
+        }
+        String artifact = path.substring(VENDOR_PREFIX.length(), slash);
+        Optional<byte[]> description = resource("/META-INF/maven/org.webjars.npm/" + artifact + "/pom.properties");
+        if (description.isEmpty()) {
+            return Optional.empty();
+        }
+        Properties pom = new Properties();
+        pom.load(new ByteArrayInputStream(description.get()));
+        return resource("/META-INF/resources/webjars/" + artifact + "/" + pom.getProperty("version") + path.substring(slash));
+    }
+
+    private static Optional<byte[]> resource(String name) throws IOException {
+        try (InputStream in = Assets.class.getResourceAsStream(name)) {
+            return in == null ? Optional.empty() : Optional.of(in.readAllBytes());
         }
     }
 }

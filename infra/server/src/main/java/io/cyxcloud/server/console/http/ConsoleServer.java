@@ -1,5 +1,7 @@
 package io.cyxcloud.server.console.http;
 
+import io.cyxcloud.server.admin.AdminService;
+import java.util.List;
 import io.cyxcloud.server.console.ConsoleApi;
 import io.cyxcloud.server.console.core.ConsoleAccessLevel;
 import io.cyxcloud.server.pki.RootCredentials;
@@ -66,18 +68,17 @@ public final class ConsoleServer implements AutoCloseable {
      * Starts the server and returns once the port is bound.
      *
      * @param port 0 selects a free port
-     * @param keyPairs the key pairs that may sign in, by access level
+     
      * @throws UncheckedIOException if the port cannot be bound
      */
     public static ConsoleServer start(
             String host,
             int port,
-            Map<ConsoleAccessLevel, RootCredentials> keyPairs,
-            ConsoleApi api)
+            Authenticator authenticator, AdminService admin, List<ConsoleExtension> extensions)
             throws InterruptedException {
         Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setWorkerPoolSize(1));
         ConsoleRequests requests =
-                new ConsoleRequests(vertx, api, new SignIn(keyPairs, Clock.systemUTC()));
+                new ConsoleRequests(vertx, authenticator, admin, extensions);
         ConsoleServer server = new ConsoleServer(vertx, host, port, requests);
         LOG.info("console on {}:{}", host, server.port());
         return server;

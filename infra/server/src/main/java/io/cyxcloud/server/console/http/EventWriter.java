@@ -1,5 +1,6 @@
 package io.cyxcloud.server.console.http;
 
+import io.cyxcloud.server.admin.api.EventStream;
 import io.cyxcloud.server.console.EventBroadcaster;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerResponse;
@@ -11,7 +12,7 @@ import java.util.function.Consumer;
  * pending, it closes the connection, and the browser may reconnect. Thread-safe; the response is
  * accessed only on its event loop.
  */
-final class EventWriter implements EventBroadcaster.Listener {
+final class EventWriter implements EventStream.Listener {
     private final Context context;
     private final HttpServerResponse response;
     private final int pendingMax;

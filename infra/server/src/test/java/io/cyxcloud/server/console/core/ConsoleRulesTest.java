@@ -47,28 +47,14 @@ class ConsoleRulesTest {
                         new PastBuckets.Bucket("old", row("old", 1), 0));
     }
 
-    @Test
-    void sessionEndsOnExpiryOrSignOut() {
-        Sessions sessions = new Sessions(10, 1_000);
-        sessions.begin("a", ConsoleAccessLevel.HEALTH, T);
-        sessions.begin("b", ConsoleAccessLevel.HEALTH, T);
-        assertThat(sessions.accessLevel("a", T + 999)).contains(ConsoleAccessLevel.HEALTH);
-        assertThat(sessions.accessLevel("a", T + 1_000)).isEmpty();
-        sessions.end("b");
-        assertThat(sessions.accessLevel("b", T)).isEmpty();
-        assertThat(sessions.accessLevel("never", T)).isEmpty();
-    }
+@Test void sessionEndsOnExpiryOrSignOut() { Sessions sessions = new Sessions(10, 10); sessions.begin("a", login("alice")); sessions.begin("b", login("alice"));
+assertThat(sessions.find("a", T + 999)).isPresent(); assertThat(sessions.find("a", T + 1_000)).isEmpty(); sessions.end("b"); assertThat(sessions.find("b", T)).isEmpty(); assertThat(sessions.find("never", T)).isEmpty(); }
 
-    @Test
-    void evictsOldestSession() {
-        Sessions sessions = new Sessions(2, 1_000);
-        sessions.begin("a", ConsoleAccessLevel.HEALTH, T);
-        sessions.begin("b", ConsoleAccessLevel.HEALTH, T);
-        sessions.begin("c", ConsoleAccessLevel.HEALTH, T);
-        assertThat(sessions.accessLevel("a", T)).isEmpty();
-        assertThat(sessions.accessLevel("b", T)).contains(ConsoleAccessLevel.HEALTH);
-        assertThat(sessions.accessLevel("c", T)).contains(ConsoleAccessLevel.HEALTH);
-    }
+@Test void aUserEvictsOnlyItsOwnOldestSessions() { Sessions sessions = new Sessions(3, 2); sessions.begin("bob", login("bob"));
+for (String token : List.of("a", "b", "c", "d")) { sessions.begin(token, login("alice")); }
+assertThat(List.of("bob", "a", "b", "c", "d")).filteredOn(token -> sessions.find(token, T).isPresent()).containsExactly("bob", "c", "d"); }
+
+private static Sessions.Login login(String owner) { return new Sessions.Login(owner, "KEY", "secret", null, "csrf", T + 1_000); }
 
     @Test
     void limitsFailuresPerMinute() {
@@ -79,8 +65,7 @@ class ConsoleRulesTest {
         assertThat(attempts.isAllowed("here", T + 2)).isFalse();
         assertThat(attempts.isAllowed("elsewhere", T + 2)).isTrue();
         assertThat(attempts.isAllowed("here", T + 60_000)).isTrue();
-        attempts.recordSuccess("here");
-        assertThat(attempts.isAllowed("here", T + 2)).isTrue();
+        
     }
 
     @Test
