@@ -1,10 +1,10 @@
 package io.cyxcloud.e2e.support;
 
-import io.cyxcloud.server.admin.api.Endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.server.admin.api.Endpoint;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
@@ -65,7 +65,8 @@ public final class ConsoleClient implements AutoCloseable {
     }
 
     private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(console.resolve(path.startsWith("/") ? path : Endpoint.PREFIX + "/" + path))
+        return HttpRequest.newBuilder(
+                        console.resolve(path.startsWith("/") ? path : Endpoint.PREFIX + "/" + path))
                 .timeout(TIMEOUT)
                 .header("Cookie", cookie);
     }

@@ -1,20 +1,20 @@
 package io.cyxcloud.server.admin;
 
-import io.cyxcloud.server.admin.api.Documents;
-import io.cyxcloud.server.admin.api.EventStream;
-import java.util.Locale;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.cyxcloud.events.json.Json;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.HashMap;
-import io.cyxcloud.server.admin.api.Endpoint;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.List;
-import java.util.Map;
+import io.cyxcloud.events.json.Json;
+import io.cyxcloud.server.admin.api.Documents;
+import io.cyxcloud.server.admin.api.Endpoint;
+import io.cyxcloud.server.admin.api.EventStream;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
 import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 
 /** Derives the OpenAPI 3.1 document of the admin API from its endpoints. Not thread-safe. */
 public final class OpenApi {
@@ -38,23 +38,46 @@ public final class OpenApi {
         security.addObject().putArray("session");
         ObjectNode paths = document.putObject("paths");
         for (Endpoint<?, ?> endpoint : endpoints) {
-            api.describe(endpoint, paths.withObjectProperty(endpoint.path()).putObject(endpoint.method().name().toLowerCase(Locale.ROOT)));
+            api.describe(
+                    endpoint,
+                    paths.withObjectProperty(endpoint.path())
+                            .putObject(endpoint.method().name().toLowerCase(Locale.ROOT)));
         }
         ObjectNode components = document.putObject("components");
         ObjectNode schemes = components.putObject("securitySchemes");
-        schemes.putObject("accessKey").put("type", "apiKey").put("in", "header").put("name", "Authorization").put("description", "AWS Signature Version 4 for the service 'admin', in any region.");
-        schemes.putObject("session").put("type", "apiKey").put("in", "cookie").put("name", "cyx-session").put("description", "A console session. POST also needs its X-Cyx-Csrf header.");
+        schemes.putObject("accessKey")
+                .put("type", "apiKey")
+                .put("in", "header")
+                .put("name", "Authorization")
+                .put(
+                        "description",
+                        "AWS Signature Version 4 for the service 'admin', in any region.");
+        schemes.putObject("session")
+                .put("type", "apiKey")
+                .put("in", "cookie")
+                .put("name", "cyx-session")
+                .put("description", "A console session. POST also needs its X-Cyx-Csrf header.");
         components.set("schemas", api.schemas);
         return document;
     }
 
     private void describe(Endpoint<?, ?> endpoint, ObjectNode operation) {
-        operation.put("operationId", endpoint.id()).put("summary", endpoint.summary()).put("x-action", endpoint.action()).put("x-access", endpoint.access().name().toLowerCase(Locale.ROOT));
+        operation
+                .put("operationId", endpoint.id())
+                .put("summary", endpoint.summary())
+                .put("x-action", endpoint.action())
+                .put("x-access", endpoint.access().name().toLowerCase(Locale.ROOT));
         if (endpoint.method() == Endpoint.Method.POST) {
             content(operation.putObject("requestBody").put("required", true), endpoint.request());
         } else {
             for (RecordComponent field : endpoint.request().getRecordComponents()) {
-                operation.withArrayProperty("parameters").addObject().put("name", field.getName()).put("in", "query").put("required", Documents.isRequired(field)).set("schema", schema(field.getGenericType()));
+                operation
+                        .withArrayProperty("parameters")
+                        .addObject()
+                        .put("name", field.getName())
+                        .put("in", "query")
+                        .put("required", Documents.isRequired(field))
+                        .set("schema", schema(field.getGenericType()));
             }
         }
         ObjectNode responses = operation.putObject("responses");
@@ -64,21 +87,27 @@ public final class OpenApi {
 
     private void content(ObjectNode parent, Class<?> type) {
         boolean streams = type == EventStream.class;
-        parent.putObject("content").putObject(streams ? "text/event-stream" : "application/json").set("schema", schema(streams ? String.class : type));
+        parent.putObject("content")
+                .putObject(streams ? "text/event-stream" : "application/json")
+                .set("schema", schema(streams ? String.class : type));
     }
 
     private ObjectNode schema(Type type) {
         ObjectNode schema = Json.MAPPER.createObjectNode();
         if (type instanceof ParameterizedType container) {
             Type[] arguments = container.getActualTypeArguments();
-            return arguments.length == 1 ? schema.put("type", "array").set("items", schema(arguments[0])) : schema.put("type", "object").set("additionalProperties", schema(arguments[1]));
+            return arguments.length == 1
+                    ? schema.put("type", "array").set("items", schema(arguments[0]))
+                    : schema.put("type", "object")
+                            .set("additionalProperties", schema(arguments[1]));
         }
         Class<?> plain = MethodType.methodType((Class<?>) type).wrap().returnType();
         if (plain.isRecord()) {
             return schema.put("$ref", SCHEMAS + define(plain));
         }
         if (plain.isEnum()) {
-            return schema.put("type", "string").set("enum", Documents.toJson(plain.getEnumConstants()));
+            return schema.put("type", "string")
+                    .set("enum", Documents.toJson(plain.getEnumConstants()));
         }
         if (JsonNode.class.isAssignableFrom(plain)) {
             return schema;
@@ -89,12 +118,18 @@ public final class OpenApi {
             case "Integer" -> schema.put("type", "integer").put("format", "int32");
             case "Long" -> schema.put("type", "integer").put("format", "int64");
             case "Double" -> schema.put("type", "number");
-            default -> throw new IllegalStateException("the admin API cannot carry a " + plain.getName());
+            default ->
+                    throw new IllegalStateException(
+                            "the admin API cannot carry a " + plain.getName());
         };
     }
 
     private String define(Class<?> record) {
-        String name = record.getName().replaceFirst(".*\\.", "").replaceFirst("^OpenApi\\$|Api(?=\\$)", "").replace('$', '.');
+        String name =
+                record.getName()
+                        .replaceFirst(".*\\.", "")
+                        .replaceFirst("^OpenApi\\$|Api(?=\\$)", "")
+                        .replace('$', '.');
         Class<?> known = named.putIfAbsent(name, record);
         if (known != null && known != record) {
             throw new IllegalStateException(known + " and " + record + " have the same name");
@@ -105,7 +140,12 @@ public final class OpenApi {
             for (RecordComponent field : record.getRecordComponents()) {
                 ObjectNode value = schema(field.getGenericType());
                 if (Documents.isNullable(field)) {
-                    properties.putObject(field.getName()).putArray("anyOf").add(value).addObject().put("type", "null");
+                    properties
+                            .putObject(field.getName())
+                            .putArray("anyOf")
+                            .add(value)
+                            .addObject()
+                            .put("type", "null");
                 } else {
                     properties.set(field.getName(), value);
                 }

@@ -1,42 +1,65 @@
 package io.cyxcloud.server.roles;
 
-import io.cyxcloud.server.admin.api.AdminCluster;
-import io.cyxcloud.s3.auth.core.Credential;
-import io.cyxcloud.server.metrics.ClusterMeters;
-import java.io.IOException;
-import io.cyxcloud.server.pki.RootCredentials;
-import io.cyxcloud.s3.identity.UserCredentials;
-import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.ingest.keys.SecretCipher;
-import java.util.ArrayList;
-import java.util.Optional;
-import io.cyxcloud.server.console.http.ConsoleExtension;
-import io.cyxcloud.server.context.CloseableStack;
+import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.identity.IdentityFollower;
-import io.cyxcloud.server.console.http.ConsoleServer;
-import io.cyxcloud.server.console.StatusPoller;
+import io.cyxcloud.s3.identity.UserCredentials;
 import io.cyxcloud.server.admin.AdminService;
-import java.util.List;
+import io.cyxcloud.server.admin.api.AdminCluster;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.console.StatusPoller;
 import io.cyxcloud.server.console.http.Authenticator;
+import io.cyxcloud.server.console.http.ConsoleExtension;
+import io.cyxcloud.server.console.http.ConsoleServer;
+import io.cyxcloud.server.context.CloseableStack;
+import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.metrics.ClusterMeters;
+import io.cyxcloud.server.pki.RootCredentials;
+import java.io.IOException;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** Starts the web console and the admin API. */
 final class ConsoleRole {
     private ConsoleRole() {}
 
-    static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException, InterruptedException {
+    static AutoCloseable start(CyxConfig config, ProcessContext context)
+            throws IOException, InterruptedException {
         RootCredentials root = RootCredentials.read(config.gateway().credentials());
         CloseableStack parts = new CloseableStack();
         try {
             AdminCluster cluster = parts.add(AdminCluster.serving(config, context));
             ClusterMeters meters = new ClusterMeters(parts.add(context.meters()));
-            var _ = cluster.shared(StatusPoller.class, () -> new StatusPoller(config, context.kafka(), meters));
+            var _ =
+                    cluster.shared(
+                            StatusPoller.class,
+                            () -> new StatusPoller(config, context.kafka(), meters));
             SecretCipher secrets = new SecretCipher(context.keys(config));
-            UserCredentials credentials = cluster.shared(UserCredentials.class, () -> new UserCredentials(Credential.root(root.accessKey(), root.secret(), RootCredentials.OWNER_ID, "root"), secrets));
+            UserCredentials credentials =
+                    cluster.shared(
+                            UserCredentials.class,
+                            () ->
+                                    new UserCredentials(
+                                            Credential.root(
+                                                    root.accessKey(),
+                                                    root.secret(),
+                                                    RootCredentials.OWNER_ID,
+                                                    "root"),
+                                            secrets));
             parts.add(new IdentityFollower(context.kafka(), credentials));
             List<ConsoleExtension> extensions = new ArrayList<>();
-            parts.add(ConsoleServer.start(config.console().host(), config.console().port(), new Authenticator(credentials, GatewayRole.regions(config), InstantSource.system()), AdminService.of(cluster), extensions));
+            parts.add(
+                    ConsoleServer.start(
+                            config.console().host(),
+                            config.console().port(),
+                            new Authenticator(
+                                    credentials,
+                                    GatewayRole.regions(config),
+                                    InstantSource.system()),
+                            AdminService.of(cluster),
+                            extensions));
             parts.add(context.healthChecks().register(RoleKind.CONSOLE.command(), Optional::empty));
             return parts;
         } catch (IOException | InterruptedException | RuntimeException e) {

@@ -1,122 +1,125 @@
-// Handles sign-in and routes to the page named in the URL.
-import {request, el, every, problem, ApiError} from './page.js';
+// Handles sign-in, and shows the page that the URL names.
+import {can, el, every, get, href, moment, problem, refresh, request, session} from './page.js';
 import {slider} from './moment.js';
-import {overview} from './overview.js';
-import {events} from './events.js';
-import {buckets, object, objects} from './objects.js';
-import {users} from './users.js';
+import {SECTIONS} from './pages.js';
+import {empty, field, form, heading, input, loading, toast} from './ui.js';
 
-const main = document.getElementById('main');
-const bar = document.getElementById('bar');
-const state = document.getElementById('state');
-const momentBar = document.getElementById('moment');
+const STATUS_POLL_MS = 5000;
+const SHORTCUT_MS = 1500;
+const [main, bar, state, tabs, momentBar] = ['main', 'bar', 'state', 'tabs', 'moment'].map(id => document.getElementById(id));
 const root = document.documentElement;
-let stopPage = null;
-let stopState = null;
-let onlyHealth = false;
+let leave = new AbortController();
 
-function showState(status) {
-  state.textContent = status.state;
-  state.className = 'badge ' + status.state;
-  state.title = status.reasons.join('; ');
-  document.title = (status.state === 'healthy' ? '' : '(' + status.state + ') ') + 'CyxCloud';
+const mayOpen = page => !page.needs || can(page.needs);
+const tabsOf = section => section.pages.filter(page => page.tab && mayOpen(page));
+const link = (page, title, current) => el('a', {href: href(page.path), 'aria-current': current && 'page'}, title);
+
+function address() {
+  const [, path, query] = location.hash.match(/^#?\/?([^?]*)\??(.*)$/s);
+  return {path, parameters: Object.fromEntries(new URLSearchParams(query))};
 }
 
-function route() {
-  if (stopPage) stopPage();
-  stopPage = null;
-  const [page = '', ...rest] = location.hash.replace(/^#\//, '').split('/').map(decodeURIComponent);
-  const container = el('div', {}, el('p', {class: 'quiet-text'}, 'Loading…')); // a late response only fills this detached element
-  const pages = {
-    '': () => overview(container, showState),
-    events: () => events(container),
-    buckets: () => buckets(container, rest[0] || ''),
-    objects: () => objects(container, rest[0], rest[1] || ''),
-    object: () => object(container, rest[0], rest[1], rest[2]),
-    users: () => users(container),
-  };
-  const shown = pages[page] && !onlyHealth ? page : '';
-  const tab = {'': 'overview', objects: 'buckets', object: 'buckets'}[shown] || shown;
-  document.querySelectorAll('nav a[data-page]').forEach(link => {
-    if (link.dataset.page === tab) link.setAttribute('aria-current', 'page');
-    else link.removeAttribute('aria-current');
-  });
-  momentBar.hidden = tab === 'events' || tab === 'users'; // these pages have no point-in-time view
+async function route() {
+  leave.abort();
+  leave = new AbortController();
+  const {signal} = leave;
+  const {path, parameters} = address();
+  const wanted = path || (can('getStatus') ? 'overview' : 'buckets');
+  const section = SECTIONS.find(one => one.pages.some(page => page.path === wanted));
+  const page = section?.pages.find(one => one.path === wanted);
+  showNavigation(section, page);
+  // A late response only fills this element, which is detached by then.
+  const container = el('div', {'aria-busy': 'true'}, loading());
   main.replaceChildren(container);
-  const cleanup = pages[shown]();
-  stopPage = typeof cleanup === 'function' ? cleanup : null;
+  try {
+    if (!page) container.replaceChildren(heading('Page not found'), empty('Choose a page from the menu.'));
+    else if (!mayOpen(page)) container.replaceChildren(heading('No access'), empty('Your policies do not allow this page. Ask an administrator for access.'));
+    else await (await import('./' + page.module))[page.name](container, parameters, signal);
+  } catch (failure) {
+    container.replaceChildren(heading('Cannot show this page'), problem(failure));
+  }
+  container.removeAttribute('aria-busy');
+  if (signal.aborted) return;
+  document.title = `${container.querySelector('h1')?.textContent ?? ''} · CyxCloud`;
+  if (document.activeElement === document.body) main.focus({preventScroll: true});
 }
 
-function begin(session) {
-  onlyHealth = session.shown === 'health';
-  document.querySelectorAll('nav a[data-page]').forEach(link => {
-    link.hidden = onlyHealth && link.dataset.page !== 'overview';
-  });
+function showNavigation(section, page) {
+  const focusWasInside = [bar, tabs].some(one => one.contains(document.activeElement));
+  document.getElementById('pages').replaceChildren(
+    ...SECTIONS.filter(one => tabsOf(one).length).map(one => link(tabsOf(one)[0], one.title, one === section)));
+  const siblings = section ? tabsOf(section) : [];
+  tabs.replaceChildren(...siblings.map(one => link(one, one.tab, one === page)));
+  tabs.hidden = siblings.length < 2;
+  momentBar.hidden = !page?.moment;
+  if (!page?.moment) moment.at = null;
+  else if (!moment.at && !momentBar.contains(document.activeElement)) slider(momentBar, refresh).catch(() => (momentBar.hidden = true));
+  if (focusWasInside) main.focus({preventScroll: true});
+}
+
+async function showState() {
+  const status = await get('status').catch(failure => ({state: 'unreachable', reasons: [failure.message]}));
+  Object.assign(state, {hidden: false, textContent: status.state, className: 'badge ' + status.state, title: status.reasons.join('; ')});
+}
+
+function begin(description) {
+  Object.assign(session, description);
   bar.hidden = false;
-  stopState = every(5000, async () => {
-    try {
-      showState(await request('status'));
-    } catch (failure) {
-      if (failure instanceof ApiError && failure.status === 401) location.reload();
-      else showState({state: 'unreachable', reasons: [failure.message]});
-    }
+  document.getElementById('user').textContent = session.name;
+  if (can('getStatus')) every(STATUS_POLL_MS, showState);
+  window.addEventListener('hashchange', () => {
+    document.querySelectorAll('dialog[open]').forEach(dialog => dialog.close());
+    route();
   });
-  window.addEventListener('hashchange', route);
-  slider(momentBar, route).catch(failure => momentBar.replaceChildren(problem(failure)));
+  window.addEventListener('refresh', route);
+  window.addEventListener('session-ended', () => {
+    sessionStorage.setItem('notice', 'Your session has ended. Sign in again.');
+    location.reload();
+  }, {once: true});
   route();
 }
 
-function signIn() {
-  const errorText = el('p', {class: 'refusal', role: 'alert'});
-  const key = el('input', {id: 'key', autocomplete: 'username', required: true, spellcheck: 'false', autocapitalize: 'off'});
-  const secret = el('input', {id: 'secret', type: 'password', autocomplete: 'current-password', required: true});
-  const form = el('form', {class: 'card sign-in'},
+async function signIn() {
+  const methods = await request('sign-in').catch(() => ({}));
+  const notice = address().parameters.error ?? sessionStorage.getItem('notice');
+  sessionStorage.removeItem('notice');
+  const key = input('accessKey', {id: 'key', autocomplete: 'username', required: true});
+  const secret = input('secret', {id: 'secret', type: 'password', autocomplete: 'current-password', required: true});
+  main.replaceChildren(el('div', {class: 'card sign-in'},
     el('img', {src: 'icon.svg', alt: '', width: 44, height: 44}), el('h1', {}, 'CyxCloud'),
-    el('label', {for: 'key'}, 'Access key'), key, el('label', {for: 'secret'}, 'Secret key'), secret,
-    el('button', {class: 'primary'}, 'Sign in'), errorText,
-    el('p', {class: 'quiet-text'}, 'Use the root key pair or the health-only key pair. ', el('code', {}, './cyxcloud dev'),
-      ' stores the root key pair in ', el('code', {}, 'data/credentials'), '.'));
-  form.addEventListener('submit', async event => {
-    event.preventDefault();
-    errorText.textContent = '';
-    try {
-      await request('session', {}, {
-        method: 'POST', headers: {'Content-Type': 'application/json'},
-        body: JSON.stringify({accessKey: key.value.trim(), secret: secret.value.trim()}),
-      });
+    notice ? el('p', {class: 'reason', role: 'alert'}, notice) : null,
+    methods.oidc ? el('a', {class: 'button', href: 'oidc/start'}, 'Sign in with single sign-on') : null,
+    form([field('Access key', key), field('Secret key', secret)], el('button', {class: 'primary'}, 'Sign in'), async values => {
+      await request('sign-in', {accessKey: values.accessKey.trim(), secret: values.secret.trim()});
       begin(await request('session'));
-    } catch (failure) {
-      errorText.textContent = failure.message;
-      secret.select();
-    }
-  });
-  main.replaceChildren(form);
+    }),
+    el('p', {class: 'quiet-text'}, 'Use your S3 key pair. The server prints the root key pair when it first starts.')));
   key.focus();
 }
 
-document.getElementById('sign-out').addEventListener('click', async () => {
-  await request('session', {}, {method: 'DELETE'});
-  location.hash = '';
-  location.reload();
+document.getElementById('sign-out').addEventListener('click', () => request('sign-out', {}).then(() => location.replace('.'), toast));
+document.getElementById('skip').addEventListener('click', event => {
+  event.preventDefault(); // The fragment would be taken for a page.
+  main.focus();
 });
 
-const dark = () => root.dataset.theme ? root.dataset.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches;
+const isDark = () => (root.dataset.theme ? root.dataset.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches);
 const savedTheme = localStorage.getItem('theme');
 if (savedTheme) root.dataset.theme = savedTheme;
 document.getElementById('theme').addEventListener('click', () => {
-  root.dataset.theme = dark() ? 'light' : 'dark';
+  root.dataset.theme = isDark() ? 'light' : 'dark';
   localStorage.setItem('theme', root.dataset.theme);
 });
 
-// Pressing g and then a letter opens a page.
+// Pressing g and then a letter opens a section.
 let prefixKeyAtMs = 0;
 document.addEventListener('keydown', event => {
-  if (bar.hidden || event.ctrlKey || event.metaKey || event.altKey || /INPUT|SELECT|TEXTAREA/.test(event.target.tagName)) return;
+  if (bar.hidden || event.ctrlKey || event.metaKey || event.altKey || event.target.closest('input, select, textarea, dialog, [contenteditable]')) return;
   if (event.key === 'g') {
     prefixKeyAtMs = Date.now();
-  } else if (Date.now() - prefixKeyAtMs < 1500) {
-    const to = {o: '#/', e: '#/events', b: '#/buckets', u: '#/users'}[event.key];
-    if (to) location.hash = to;
+  } else if (Date.now() - prefixKeyAtMs < SHORTCUT_MS) {
+    const [first] = SECTIONS.filter(section => section.key === event.key).flatMap(tabsOf);
+    if (first) location.hash = href(first.path);
     prefixKeyAtMs = 0;
   } else if (event.key === 't') {
     document.getElementById('moment-range')?.focus();

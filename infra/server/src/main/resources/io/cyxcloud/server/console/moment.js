@@ -1,5 +1,5 @@
 // Selects the point in time that the pages show: now, or a time within the history window.
-import {ago, request, el, moment, time} from './page.js';
+import {ago, el, get, moment, time} from './page.js';
 
 const MINUTE = 60_000;
 const STEPS = {ArrowLeft: -MINUTE, ArrowDown: -MINUTE, ArrowRight: MINUTE, ArrowUp: MINUTE, PageDown: -60 * MINUTE, PageUp: 60 * MINUTE};
@@ -7,7 +7,7 @@ const DEBOUNCE_MS = 200;
 
 /** Renders the slider and calls `changed` when the selected time changes. */
 export async function slider(bar, changed) {
-  const historyWindow = await request('history');
+  const historyWindow = await get('history/window');
   let newest = historyWindow.nowMs;
   let debounceTimer = 0;
   const range = el('input', {type: 'range', id: 'moment-range', min: historyWindow.fromMs, max: newest, step: 1000, title: 't'});

@@ -14,7 +14,7 @@ export function el(tag, attributes = {}, ...children) {
       element.setAttribute(name, value);
     }
   }
-  element.append(...children.flat(Infinity).filter(child => child !== null && child !== undefined));
+  element.append(...children.flat(Infinity).filter(child => child !== null && child !== undefined && child !== false));
   return element;
 }
 
@@ -44,40 +44,97 @@ export function ago(ms, nowMs = Date.now()) {
 }
 
 export class ApiError extends Error {
-  constructor(status, message) {
+  /** `status` is 0 if there was no response. `code` is S3's error code, if any. */
+  constructor(status, message, code = '') {
     super(message);
     this.status = status;
+    this.code = code;
   }
 }
 
-/** Sends an API request. Throws ApiError with the server's error message. */
-export async function request(path, parameters = {}, options = {}) {
-  const query = new URLSearchParams(parameters).toString();
-  const response = await fetch('api/' + path + (query ? '?' + query : ''), options);
-  if (response.status === 204) return null;
-  const json = await response.json().catch(() => ({error: response.statusText}));
-  if (!response.ok) throw new ApiError(response.status, json.error);
-  return json;
+/** The signed-in user: `name`, `arn`, `root`, `temporary`, `expiresMs` and the `allowed` endpoint ids. */
+export const session = {allowed: []};
+
+/** Returns whether the user's policies allow an endpoint of the admin API on all resources. */
+export const can = id => session.allowed.includes(id);
+
+export const csrfHeaders = () => ({'X-Cyx-Csrf': session.csrfToken ?? ''});
+
+/** Formats a query. It omits null and undefined, and repeats the name for each element of an array. */
+export function queryString(parameters = {}) {
+  return Object.entries(parameters)
+    .flatMap(([name, value]) => [value].flat().filter(one => one !== null && one !== undefined).map(one => [name, one]))
+    .map(pair => pair.map(encodeURIComponent).join('='))
+    .join('&');
 }
+
+/** Returns the URL of a page, without its empty parameters. */
+export function href(path, parameters = {}) {
+  const query = queryString(Object.fromEntries(Object.entries(parameters).filter(([, value]) => value !== '')));
+  return '#/' + path + (query ? '?' + query : '');
+}
+
+/** Opens a page. If it is already open, it is rendered again. */
+export function go(path, parameters) {
+  const before = location.href;
+  location.hash = href(path, parameters);
+  if (location.href === before) refresh();
+}
+
+/** Renders the current page again. */
+export const refresh = () => window.dispatchEvent(new Event('refresh'));
+
+/** Like fetch, but explains a network failure, and shows the sign-in page if the session has ended. */
+export async function send(url, options = {}) {
+  const response = await fetch(url, options).catch(failure => {
+    if (failure.name === 'AbortError') throw failure;
+    throw new ApiError(0, 'The console does not respond. Check your connection and that the server is running.');
+  });
+  if (response.status === 401) window.dispatchEvent(new Event('session-ended'));
+  return response;
+}
+
+/** Sends a request to the console and returns its JSON. A `body` makes it a POST. Throws ApiError. */
+export async function request(url, body, signal) {
+  const post = {method: 'POST', headers: {'Content-Type': 'application/json', ...csrfHeaders()}, body: JSON.stringify(body)};
+  const response = await send(url, {...(body === undefined ? {} : post), signal});
+  if (response.status === 204) return null;
+  if (response.ok) return response.json();
+  const failure = await response.json().catch(() => ({}));
+  throw new ApiError(response.status, failure.error ?? `The console returned HTTP ${response.status}.`);
+}
+
+/** Returns the URL of an endpoint of the admin API, such as `status`. */
+export function apiUrl(path, parameters) {
+  const query = queryString(parameters);
+  return 'api/v1/' + path.replace(/^\//, '') + (query ? '?' + query : '');
+}
+
+export const get = (path, parameters, signal) => request(apiUrl(path, parameters), undefined, signal);
+export const post = (path, body = {}, signal) => request(apiUrl(path), body, signal);
 
 /** The selected point in time: `at` is null for now, or a past time in Unix ms. */
 export const moment = {at: null};
 
-/** Sends an API request as of the selected point in time. */
-export const requestAsOf = (path, parameters = {}) =>
-  request(path, moment.at ? {...parameters, asOf: moment.at} : parameters);
+/** Returns an error message as a sentence. */
+export function explain(failure) {
+  const text = (failure.message || String(failure)).replace(/^[a-z](?=[a-z]* )/, first => first.toUpperCase());
+  return /[.?!]$/.test(text) ? text : text + '.';
+}
 
 /** Returns an error card to show in place of a page. */
-export function problem(failure) {
-  return el('div', {class: 'card problem', role: 'alert'}, failure.message || String(failure));
+export function problem(failure, retry = refresh) {
+  const mayPass = !failure.status || failure.status >= 429;
+  return el('div', {class: 'card problem', role: 'alert'}, el('p', {}, explain(failure)),
+    mayPass ? el('button', {type: 'button', onclick: () => retry()}, 'Try again') : null);
 }
 
 export function card(title, ...children) {
   return el('section', {class: 'card'}, el('h2', {}, title), ...children);
 }
 
-/** Repeats a task while the page is visible. Returns a function that stops it. */
-export function every(ms, work) {
+/** Repeats a task while the page is visible. It ends with the signal, or when the result is called. */
+export function every(ms, work, signal) {
   let stopped = false;
   let timer = 0;
   const round = async () => {
@@ -85,9 +142,11 @@ export function every(ms, work) {
     if (!document.hidden) await work();
     if (!stopped) timer = setTimeout(round, ms);
   };
-  round();
-  return () => {
+  const stop = () => {
     stopped = true;
     clearTimeout(timer);
   };
+  signal?.addEventListener('abort', stop);
+  if (!signal?.aborted) round();
+  return stop;
 }

@@ -1,26 +1,37 @@
 package io.cyxcloud.server.console.core;
 
-import java.util.SequencedMap;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
 import io.cyxcloud.events.memory.BoundedMaps;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Console sessions. A session expires at a fixed time regardless of use. At a limit, the oldest session ends; each owner has its own limit, so that one user cannot sign out the others. Thread-safe.
+ * Console sessions. A session expires at a fixed time regardless of use. At a limit, the oldest
+ * session ends; each owner has its own limit, so that one user cannot sign out the others.
+ * Thread-safe.
  */
 public final class Sessions {
     /**
-     * A session. It holds a key, not permissions, so a revoked key or changed policy applies at once.
+     * A session. It holds a key, not permissions, so a revoked key or changed policy applies at
+     * once.
      *
      * @param sessionToken the token of a temporary key; otherwise null
      * @param csrfToken must accompany every request that changes something
      * @param expiresMs Unix ms
      */
-    public record Login(String ownerId, String accessKey, String secret, @Nullable String sessionToken, String csrfToken, long expiresMs) {
+    public record Login(
+            String ownerId,
+            String accessKey,
+            String secret,
+            @Nullable String sessionToken,
+            String csrfToken,
+            long expiresMs) {
         /** Omits the secrets. */
         @Override
-        public String toString() { return "Login[" + accessKey + "]"; }
+        public String toString() {
+            return "Login[" + accessKey + "]";
+        }
     }
 
     private final int perOwnerMax;
@@ -33,7 +44,12 @@ public final class Sessions {
 
     /** Starts a session under an unguessable token. */
     public synchronized void begin(String token, Login login) {
-        sessions.reversed().entrySet().stream().filter(other -> other.getValue().ownerId().equals(login.ownerId())).skip(perOwnerMax - 1L).map(Map.Entry::getKey).toList().forEach(sessions::remove);
+        sessions.reversed().entrySet().stream()
+                .filter(other -> other.getValue().ownerId().equals(login.ownerId()))
+                .skip(perOwnerMax - 1L)
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(sessions::remove);
         sessions.put(token, login);
     }
 
@@ -47,5 +63,7 @@ public final class Sessions {
         return Optional.ofNullable(login);
     }
 
-    public synchronized void end(String token) { sessions.remove(token); }
+    public synchronized void end(String token) {
+        sessions.remove(token);
+    }
 }

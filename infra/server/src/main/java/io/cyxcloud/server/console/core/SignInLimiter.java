@@ -5,7 +5,8 @@ import java.util.Map;
 
 /**
  * Limits failed sign-in attempts per address. An address that reaches the limit is blocked until
- * its one-minute window ends. A successful sign-in does not reset the count, or any user could guess the keys of others. When the table is full, the oldest address is evicted. Thread-safe.
+ * its one-minute window ends. A successful sign-in does not reset the count, or any user could
+ * guess the keys of others. When the table is full, the oldest address is evicted. Thread-safe.
  */
 public final class SignInLimiter {
     static final int ADDRESSES_MAX = 1_000;
@@ -37,6 +38,4 @@ public final class SignInLimiter {
                         ? new FailureWindow(before.count() + 1, before.sinceMs())
                         : new FailureWindow(1, nowMs));
     }
-
-    
 }

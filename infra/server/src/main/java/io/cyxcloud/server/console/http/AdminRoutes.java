@@ -1,28 +1,32 @@
 package io.cyxcloud.server.console.http;
 
-import io.cyxcloud.server.admin.api.Endpoint;
-import io.vertx.core.http.HttpServerResponse;
-import io.cyxcloud.server.admin.OpenApi;
-import io.cyxcloud.server.admin.api.Documents;
-import java.util.concurrent.Callable;
-import io.cyxcloud.server.admin.api.EventStream;
-import io.vertx.core.Vertx;
-import io.cyxcloud.server.admin.api.AdminException;
 import io.cyxcloud.events.json.Json;
-import java.util.HashMap;
-import io.cyxcloud.server.admin.api.Caller;
-import io.cyxcloud.server.admin.AdminService;
-import java.util.Map;
-import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.Query;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.Future;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.server.admin.AdminService;
+import io.cyxcloud.server.admin.OpenApi;
+import io.cyxcloud.server.admin.api.AdminException;
+import io.cyxcloud.server.admin.api.Caller;
+import io.cyxcloud.server.admin.api.Documents;
+import io.cyxcloud.server.admin.api.Endpoint;
+import io.cyxcloud.server.admin.api.EventStream;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 
-/** Serves the admin API over HTTP. Handlers run on a bounded number of virtual threads; all else is confined to the event loop. */
+/**
+ * Serves the admin API over HTTP. Handlers run on a bounded number of virtual threads; all else is
+ * confined to the event loop.
+ */
 final class AdminRoutes {
     private final Vertx vertx;
     private final Authenticator authenticator;
@@ -35,7 +39,8 @@ final class AdminRoutes {
         private int total;
 
         boolean tryAdd(String owner) {
-            if (total >= ConsoleLimits.REQUESTS_IN_FLIGHT_MAX || counts.getOrDefault(owner, 0) >= ConsoleLimits.REQUESTS_PER_OWNER_MAX) {
+            if (total >= ConsoleLimits.REQUESTS_IN_FLIGHT_MAX
+                    || counts.getOrDefault(owner, 0) >= ConsoleLimits.REQUESTS_PER_OWNER_MAX) {
                 return false;
             }
             counts.merge(owner, 1, Integer::sum);
@@ -57,10 +62,19 @@ final class AdminRoutes {
 
     void addTo(Router router) {
         for (Endpoint<?, ?> endpoint : admin.endpoints()) {
-            router.route(HttpMethod.valueOf(endpoint.method().name()), Endpoint.PREFIX + endpoint.path()).handler(JsonCalls.bodyReader()).handler(call -> serve(call, endpoint));
+            router.route(
+                            HttpMethod.valueOf(endpoint.method().name()),
+                            Endpoint.PREFIX + endpoint.path())
+                    .handler(JsonCalls.bodyReader())
+                    .handler(call -> serve(call, endpoint));
         }
-        router.get(Endpoint.DISCOVERY_PATH).handler(call -> { var _ = call.response().setStatusCode(204).end(); });
-        router.get("/openapi.json").handler(call -> JsonCalls.respond(call, 200, OpenApi.of(admin.endpoints()).toString()));
+        router.get(Endpoint.DISCOVERY_PATH)
+                .handler(call -> {
+                    var _ = call.response().setStatusCode(204).end();
+                });
+        router.get("/openapi.json")
+                .handler(call ->
+                        JsonCalls.respond(call, 200, OpenApi.of(admin.endpoints()).toString()));
     }
 
     private <Q extends Record, R> void serve(RoutingContext call, Endpoint<Q, R> endpoint) {
@@ -69,50 +83,80 @@ final class AdminRoutes {
         if (endpoint.method() == Endpoint.Method.POST) {
             JsonCalls.requireJson(call);
         }
-        offload(call, caller, () -> {
-            R response = admin.call(caller, endpoint, () -> parse(endpoint, caller.head().query(), body));
-            if (response instanceof EventStream stream) {
-                return () -> stream(call, caller, endpoint, stream);
-            }
-            String json = Json.MAPPER.writeValueAsString(response);
-            return () -> JsonCalls.respond(call, 200, json);
-        });
+        offload(
+                call,
+                caller,
+                () -> {
+                    R response =
+                            admin.call(
+                                    caller,
+                                    endpoint,
+                                    () -> parse(endpoint, caller.head().query(), body));
+                    if (response instanceof EventStream stream) {
+                        return () -> stream(call, caller, endpoint, stream);
+                    }
+                    String json = Json.MAPPER.writeValueAsString(response);
+                    return () -> JsonCalls.respond(call, 200, json);
+                });
     }
 
     private static <Q extends Record> Q parse(Endpoint<Q, ?> endpoint, Query query, byte[] body) {
         boolean reads = endpoint.method() == Endpoint.Method.GET;
         if (reads ? body.length > 0 : !query.parameters().isEmpty()) {
-            throw AdminException.invalid(reads ? "a GET request takes a query, not a body" : "a POST request takes a JSON body, not a query");
+            throw AdminException.invalid(
+                    reads
+                            ? "a GET request takes a query, not a body"
+                            : "a POST request takes a JSON body, not a query");
         }
-        return reads ? Documents.fromQuery(endpoint.request(), query) : Documents.fromBody(endpoint.request(), body);
+        return reads
+                ? Documents.fromQuery(endpoint.request(), query)
+                : Documents.fromBody(endpoint.request(), body);
     }
 
-    private void stream(RoutingContext call, Caller caller, Endpoint<?, ?> endpoint, EventStream stream) {
+    private void stream(
+            RoutingContext call, Caller caller, Endpoint<?, ?> endpoint, EventStream stream) {
         HttpServerResponse response = call.response();
         // Set the headers first, because an event may arrive before the subscription call returns.
         response.setChunked(true).putHeader("Content-Type", "text/event-stream");
         Promise<Void> ended = Promise.promise();
         call.addEndHandler(_ -> ended.tryComplete());
-        EventWriter writer = new EventWriter(vertx.getOrCreateContext(), response, ConsoleLimits.EVENTS_PENDING_MAX, _ -> ended.tryComplete());
-        offload(call, caller, () -> {
-            Runnable unsubscribe = stream.subscribe(writer);
-            return () -> {
-                long timer = vertx.setPeriodic(0, ConsoleLimits.STREAM_KEEPALIVE_MS, _ -> {
-                    if (isStillAllowed(call, endpoint)) {
-                        writer.keepAlive();
-                    } else {
-                        writer.onEnd();
-                    }
+        EventWriter writer =
+                new EventWriter(
+                        vertx.getOrCreateContext(),
+                        response,
+                        ConsoleLimits.EVENTS_PENDING_MAX,
+                        _ -> ended.tryComplete());
+        offload(
+                call,
+                caller,
+                () -> {
+                    Runnable unsubscribe = stream.subscribe(writer);
+                    return () -> {
+                        long timer =
+                                vertx.setPeriodic(
+                                        0,
+                                        ConsoleLimits.STREAM_KEEPALIVE_MS,
+                                        _ -> {
+                                            if (isStillAllowed(call, endpoint)) {
+                                                writer.keepAlive();
+                                            } else {
+                                                writer.onEnd();
+                                            }
+                                        });
+                        var _ =
+                                ended.future()
+                                        .onComplete(_ -> {
+                                            vertx.cancelTimer(timer);
+                                            var _ =
+                                                    Thread.ofVirtual()
+                                                            .name("admin-events")
+                                                            .start(unsubscribe);
+                                        });
+                        if (response.closed()) {
+                            ended.tryComplete();
+                        }
+                    };
                 });
-                var _ = ended.future().onComplete(_ -> {
-                    vertx.cancelTimer(timer);
-                    var _ = Thread.ofVirtual().name("admin-events").start(unsubscribe);
-                });
-                if (response.closed()) {
-                    ended.tryComplete();
-                }
-            };
-        });
     }
 
     /** A stream ends with its session, key or permission, and when its signature is too old. */
@@ -133,16 +177,18 @@ final class AdminRoutes {
         }
         Context context = vertx.getOrCreateContext();
         FutureTask<Runnable> task = new FutureTask<>(work);
-        Thread.ofVirtual().name("admin-request").start(() -> {
-            task.run();
-            context.runOnContext(_ -> {
-                inFlight.remove(owner);
-                if (task.state() == Future.State.SUCCESS) {
-                    task.resultNow().run();
-                } else {
-                    JsonCalls.fail(call, task.exceptionNow());
-                }
-            });
-        });
+        Thread.ofVirtual()
+                .name("admin-request")
+                .start(() -> {
+                    task.run();
+                    context.runOnContext(_ -> {
+                        inFlight.remove(owner);
+                        if (task.state() == Future.State.SUCCESS) {
+                            task.resultNow().run();
+                        } else {
+                            JsonCalls.fail(call, task.exceptionNow());
+                        }
+                    });
+                });
     }
 }

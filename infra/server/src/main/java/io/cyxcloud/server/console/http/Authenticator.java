@@ -1,33 +1,37 @@
 package io.cyxcloud.server.console.http;
 
-import java.util.UUID;
-import java.util.Base64;
-import io.cyxcloud.s3.protocol.core.RequestHead;
-import io.cyxcloud.s3.protocol.core.Regions;
-import io.cyxcloud.server.admin.HttpAdminClient;
-import io.cyxcloud.s3.auth.core.Credentials;
-import java.util.Set;
 import io.cyxcloud.s3.auth.core.Credential;
-import io.cyxcloud.server.admin.api.AdminException;
-import java.util.Optional;
-import io.cyxcloud.server.console.core.SignInLimiter;
-import io.cyxcloud.server.console.core.Sessions;
-import java.util.Objects;
-import java.security.SecureRandom;
-import io.cyxcloud.server.admin.api.Caller;
-import org.jspecify.annotations.Nullable;
+import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.auth.core.SigV4;
-import io.vertx.core.http.HttpServerRequest;
-import io.cyxcloud.s3.protocol.core.S3Exception;
-import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.Headers;
-import io.vertx.core.http.HttpMethod;
-import java.time.InstantSource;
+import io.cyxcloud.s3.protocol.core.Peer;
+import io.cyxcloud.s3.protocol.core.Regions;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.server.admin.HttpAdminClient;
+import io.cyxcloud.server.admin.api.AdminException;
+import io.cyxcloud.server.admin.api.Caller;
+import io.cyxcloud.server.console.core.Sessions;
 import io.cyxcloud.server.console.core.Sessions.Login;
+import io.cyxcloud.server.console.core.SignInLimiter;
+import io.vertx.core.http.Cookie;
+import io.vertx.core.http.CookieSameSite;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.RoutingContext;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the sender of a request by its signature or its session cookie. Methods throw {@link AdminException} if that fails. Thread-safe; does not block.
+ * Identifies the sender of a request by its signature or its session cookie. Methods throw {@link
+ * AdminException} if that fails. Thread-safe; does not block.
  */
 public final class Authenticator {
     static final String COOKIE = "cyx-session";
@@ -47,7 +51,8 @@ public final class Authenticator {
     private final SigV4 signatures;
     private final InstantSource clock;
     private final SecureRandom random = new SecureRandom();
-    private final Sessions sessions = new Sessions(ConsoleLimits.SESSIONS_MAX, ConsoleLimits.SESSIONS_PER_OWNER_MAX);
+    private final Sessions sessions =
+            new Sessions(ConsoleLimits.SESSIONS_MAX, ConsoleLimits.SESSIONS_PER_OWNER_MAX);
     private final SignInLimiter attempts = new SignInLimiter(ConsoleLimits.FAILURES_MAX);
 
     public Authenticator(Credentials credentials, Regions regions, InstantSource clock) {
@@ -59,13 +64,20 @@ public final class Authenticator {
     /** Returns the user of the request's session, with its current policies. */
     public SignedIn session(RoutingContext call) {
         Login login = login(call);
-        if (!SAFE_METHODS.contains(call.request().method()) && !Hashes.constantTimeEquals(Objects.requireNonNullElse(call.request().getHeader(CSRF_HEADER), ""), login.csrfToken())) {
-            throw AdminException.denied("the request lacks the session's " + CSRF_HEADER + " header; reload the page");
+        if (!SAFE_METHODS.contains(call.request().method())
+                && !Hashes.constantTimeEquals(
+                        Objects.requireNonNullElse(call.request().getHeader(CSRF_HEADER), ""),
+                        login.csrfToken())) {
+            throw AdminException.denied(
+                    "the request lacks the session's " + CSRF_HEADER + " header; reload the page");
         }
-        Credential credential = resolve(login.accessKey(), login.secret(), login.sessionToken()).orElseThrow(() -> {
-            token(call).ifPresent(sessions::end);
-            return AdminException.unauthenticated("the key of this session is no longer valid; sign in again");
-        });
+        Credential credential =
+                resolve(login.accessKey(), login.secret(), login.sessionToken())
+                        .orElseThrow(() -> {
+                            token(call).ifPresent(sessions::end);
+                            return AdminException.unauthenticated(
+                                    "the key of this session is no longer valid; sign in again");
+                        });
         return new SignedIn(caller(call, credential, Caller.Origin.SESSION), login.sessionToken());
     }
 
@@ -74,27 +86,40 @@ public final class Authenticator {
      *
      * @param expiresMs when the key expires, Unix ms; the session may end earlier
      */
-    public void begin(RoutingContext call, String accessKey, String secret, @Nullable String sessionToken, long expiresMs) {
+    public void begin(
+            RoutingContext call,
+            String accessKey,
+            String secret,
+            @Nullable String sessionToken,
+            long expiresMs) {
         String address = peer(call).address();
         long nowMs = clock.millis();
         if (!attempts.isAllowed(address, nowMs)) {
             call.response().putHeader("Retry-After", "60");
             throw new AdminException(429, "too many failed attempts: wait a minute");
         }
-        Credential credential = resolve(accessKey, secret, sessionToken).orElseThrow(() -> {
-            attempts.recordFailure(address, nowMs);
-            return AdminException.denied("the access key or the secret key is wrong, or the key is disabled");
-        });
+        Credential credential =
+                resolve(accessKey, secret, sessionToken)
+                        .orElseThrow(() -> {
+                            attempts.recordFailure(address, nowMs);
+                            return AdminException.denied(
+                                    "the access key or the secret key is wrong, or the key is disabled");
+                        });
         token(call).ifPresent(sessions::end);
         String token = newToken();
         long endMs = Math.min(expiresMs, nowMs + ConsoleLimits.SESSION_MS);
-        sessions.begin(token, new Login(credential.ownerId(), accessKey, secret, sessionToken, newToken(), endMs));
+        sessions.begin(
+                token,
+                new Login(
+                        credential.ownerId(), accessKey, secret, sessionToken, newToken(), endMs));
         setCookie(call, token, (endMs - nowMs) / 1_000);
     }
 
     /** Returns the client of a request. */
     public Peer peer(RoutingContext call) {
-        return new Peer(Objects.requireNonNullElse(call.request().remoteAddress().hostAddress(), ""), call.request().isSSL());
+        return new Peer(
+                Objects.requireNonNullElse(call.request().remoteAddress().hostAddress(), ""),
+                call.request().isSSL());
     }
 
     /** Returns the sender of an admin request. A signature takes precedence over a cookie. */
@@ -103,14 +128,26 @@ public final class Authenticator {
             return session(call).caller();
         }
         try {
-            return caller(call, signatures.verifyWithBody(Set.of(HttpAdminClient.SERVICE), head(call), body, credentials, clock.millis()), Caller.Origin.ACCESS_KEY);
+            return caller(
+                    call,
+                    signatures.verifyWithBody(
+                            Set.of(HttpAdminClient.SERVICE),
+                            head(call),
+                            body,
+                            credentials,
+                            clock.millis()),
+                    Caller.Origin.ACCESS_KEY);
         } catch (S3Exception e) {
             throw e.error().status() >= 500 ? e : AdminException.denied(e.text());
         }
     }
 
     Login login(RoutingContext call) {
-        return token(call).flatMap(token -> sessions.find(token, clock.millis())).orElseThrow(() -> AdminException.unauthenticated("sign in first, or sign the request with an access key"));
+        return token(call)
+                .flatMap(token -> sessions.find(token, clock.millis()))
+                .orElseThrow(() ->
+                        AdminException.unauthenticated(
+                                "sign in first, or sign the request with an access key"));
     }
 
     void end(RoutingContext call) {
@@ -120,13 +157,15 @@ public final class Authenticator {
 
     /** Browsers send such a header for a proxy that has its own password. */
     private static boolean isBasic(RoutingContext call) {
-        return call.request().getHeader("Authorization").startsWith("Basic ");
+        return String.valueOf(call.request().getHeader("Authorization")).startsWith("Basic ");
     }
 
-    private Optional<Credential> resolve(String accessKey, String secret, @Nullable String sessionToken) {
+    private Optional<Credential> resolve(
+            String accessKey, String secret, @Nullable String sessionToken) {
         try {
             // A deleted key may have been created again with another secret.
-            return Optional.of(credentials.require(accessKey, sessionToken, clock.millis())).filter(found -> Hashes.constantTimeEquals(found.secretKey(), secret));
+            return Optional.of(credentials.require(accessKey, sessionToken, clock.millis()))
+                    .filter(found -> Hashes.constantTimeEquals(found.secretKey(), secret));
         } catch (S3Exception e) {
             if (e.error().status() >= 500) {
                 throw e;
@@ -145,7 +184,8 @@ public final class Authenticator {
 
     private static RequestHead head(RoutingContext call) {
         HttpServerRequest request = call.request();
-        return RequestHead.of(request.method().name(), request.uri(), Headers.of(request.headers()));
+        return RequestHead.of(
+                request.method().name(), request.uri(), Headers.of(request.headers()));
     }
 
     private String newToken() {
@@ -159,6 +199,13 @@ public final class Authenticator {
     }
 
     private void setCookie(RoutingContext call, String token, long seconds) {
-        call.response().addCookie(Cookie.cookie(COOKIE, token).setHttpOnly(true).setSecure(peer(call).secure()).setSameSite(CookieSameSite.STRICT).setPath("/").setMaxAge(seconds));
+        call.response()
+                .addCookie(
+                        Cookie.cookie(COOKIE, token)
+                                .setHttpOnly(true)
+                                .setSecure(peer(call).secure())
+                                .setSameSite(CookieSameSite.STRICT)
+                                .setPath("/")
+                                .setMaxAge(seconds));
     }
 }

@@ -1,8 +1,8 @@
 package io.cyxcloud.server.console.http;
 
-import java.util.Optional;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
+import java.util.Optional;
 
 /** Routes that the console serves besides its pages and the admin API. */
 public interface ConsoleExtension {
@@ -10,5 +10,7 @@ public interface ConsoleExtension {
     void addRoutes(Vertx vertx, Router router, Authenticator authenticator);
 
     /** Returns the name of the sign-in method that the routes provide, if any. */
-    default Optional<String> signInMethod() { return Optional.empty(); }
+    default Optional<String> signInMethod() {
+        return Optional.empty();
+    }
 }

@@ -1,10 +1,6 @@
 package io.cyxcloud.server.console.http;
 
 import io.cyxcloud.server.admin.AdminService;
-import java.util.List;
-import io.cyxcloud.server.console.ConsoleApi;
-import io.cyxcloud.server.console.core.ConsoleAccessLevel;
-import io.cyxcloud.server.pki.RootCredentials;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpConnection;
@@ -12,8 +8,7 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Clock;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -68,17 +63,17 @@ public final class ConsoleServer implements AutoCloseable {
      * Starts the server and returns once the port is bound.
      *
      * @param port 0 selects a free port
-     
      * @throws UncheckedIOException if the port cannot be bound
      */
     public static ConsoleServer start(
             String host,
             int port,
-            Authenticator authenticator, AdminService admin, List<ConsoleExtension> extensions)
+            Authenticator authenticator,
+            AdminService admin,
+            List<ConsoleExtension> extensions)
             throws InterruptedException {
         Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setWorkerPoolSize(1));
-        ConsoleRequests requests =
-                new ConsoleRequests(vertx, authenticator, admin, extensions);
+        ConsoleRequests requests = new ConsoleRequests(vertx, authenticator, admin, extensions);
         ConsoleServer server = new ConsoleServer(vertx, host, port, requests);
         LOG.info("console on {}:{}", host, server.port());
         return server;

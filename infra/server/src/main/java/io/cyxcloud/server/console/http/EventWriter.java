@@ -1,7 +1,6 @@
 package io.cyxcloud.server.console.http;
 
 import io.cyxcloud.server.admin.api.EventStream;
-import io.cyxcloud.server.console.EventBroadcaster;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.concurrent.atomic.AtomicInteger;

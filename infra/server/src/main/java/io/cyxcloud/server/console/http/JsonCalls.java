@@ -1,12 +1,14 @@
 package io.cyxcloud.server.console.http;
 
-import org.slf4j.Logger;
-import io.vertx.core.http.HttpServerResponse;
-import org.slf4j.LoggerFactory;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.server.admin.api.AdminException;
-import java.util.Objects;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.BodyHandler;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads and writes the JSON bodies of the console's requests. Call it on the event loop. */
 final class JsonCalls {
@@ -15,7 +17,9 @@ final class JsonCalls {
     private JsonCalls() {}
 
     static BodyHandler bodyReader() {
-        return BodyHandler.create(/* handleFileUploads= */ false).setBodyLimit(ConsoleLimits.BODY_BYTES_MAX).setMergeFormAttributes(false);
+        return BodyHandler.create(/* handleFileUploads= */ false)
+                .setBodyLimit(ConsoleLimits.BODY_BYTES_MAX)
+                .setMergeFormAttributes(false);
     }
 
     static byte[] body(RoutingContext call) {
@@ -38,7 +42,10 @@ final class JsonCalls {
         if (response.headWritten()) {
             var _ = response.reset(); // A complete response would hide the failure.
         } else {
-            var _ = response.setStatusCode(status).putHeader("Content-Type", "application/json").end(json);
+            var _ =
+                    response.setStatusCode(status)
+                            .putHeader("Content-Type", "application/json")
+                            .end(json);
         }
     }
 
@@ -48,11 +55,12 @@ final class JsonCalls {
 
     /** Responds to an exception. The details of a fault go only to the log. */
     static void fail(RoutingContext call, Throwable failure) {
-        AdminException.of(failure).ifPresentOrElse(
-                known -> fail(call, known.status(), String.valueOf(known.getMessage())),
-                () -> {
-                    LOG.error("{} failed", call.request().path(), failure);
-                    fail(call, 500, "internal error; see the console's log for details");
-                });
+        AdminException.of(failure)
+                .ifPresentOrElse(
+                        known -> fail(call, known.status(), String.valueOf(known.getMessage())),
+                        () -> {
+                            LOG.error("{} failed", call.request().path(), failure);
+                            fail(call, 500, "internal error; see the console's log for details");
+                        });
     }
 }

@@ -47,14 +47,33 @@ class ConsoleRulesTest {
                         new PastBuckets.Bucket("old", row("old", 1), 0));
     }
 
-@Test void sessionEndsOnExpiryOrSignOut() { Sessions sessions = new Sessions(10, 10); sessions.begin("a", login("alice")); sessions.begin("b", login("alice"));
-assertThat(sessions.find("a", T + 999)).isPresent(); assertThat(sessions.find("a", T + 1_000)).isEmpty(); sessions.end("b"); assertThat(sessions.find("b", T)).isEmpty(); assertThat(sessions.find("never", T)).isEmpty(); }
+    @Test
+    void sessionEndsOnExpiryOrSignOut() {
+        Sessions sessions = new Sessions(10, 10);
+        sessions.begin("a", login("alice"));
+        sessions.begin("b", login("alice"));
+        assertThat(sessions.find("a", T + 999)).isPresent();
+        assertThat(sessions.find("a", T + 1_000)).isEmpty();
+        sessions.end("b");
+        assertThat(sessions.find("b", T)).isEmpty();
+        assertThat(sessions.find("never", T)).isEmpty();
+    }
 
-@Test void aUserEvictsOnlyItsOwnOldestSessions() { Sessions sessions = new Sessions(3, 2); sessions.begin("bob", login("bob"));
-for (String token : List.of("a", "b", "c", "d")) { sessions.begin(token, login("alice")); }
-assertThat(List.of("bob", "a", "b", "c", "d")).filteredOn(token -> sessions.find(token, T).isPresent()).containsExactly("bob", "c", "d"); }
+    @Test
+    void aUserEvictsOnlyItsOwnOldestSessions() {
+        Sessions sessions = new Sessions(3, 2);
+        sessions.begin("bob", login("bob"));
+        for (String token : List.of("a", "b", "c", "d")) {
+            sessions.begin(token, login("alice"));
+        }
+        assertThat(List.of("bob", "a", "b", "c", "d"))
+                .filteredOn(token -> sessions.find(token, T).isPresent())
+                .containsExactly("bob", "c", "d");
+    }
 
-private static Sessions.Login login(String owner) { return new Sessions.Login(owner, "KEY", "secret", null, "csrf", T + 1_000); }
+    private static Sessions.Login login(String owner) {
+        return new Sessions.Login(owner, "KEY", "secret", null, "csrf", T + 1_000);
+    }
 
     @Test
     void limitsFailuresPerMinute() {
@@ -65,7 +84,6 @@ private static Sessions.Login login(String owner) { return new Sessions.Login(ow
         assertThat(attempts.isAllowed("here", T + 2)).isFalse();
         assertThat(attempts.isAllowed("elsewhere", T + 2)).isTrue();
         assertThat(attempts.isAllowed("here", T + 60_000)).isTrue();
-        
     }
 
     @Test

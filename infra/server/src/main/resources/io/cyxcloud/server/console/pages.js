@@ -1,0 +1,37 @@
+// The pages of the console. Each is loaded on first use.
+//
+// A module's export `name` is called with (container, parameters, signal). It fills the container, which must get an h1,
+// and may be async. The signal is aborted when the user leaves. A thrown error replaces the page.
+// `tab` lists a page in its section, `needs` is the id of an endpoint that the user must be allowed to call, and
+// `moment` shows the as-of slider.
+
+/** `key` opens a section after `g`. */
+export const SECTIONS = [
+  {
+    title: 'Buckets', key: 'b', pages: [
+      {path: 'buckets', module: 'buckets/list.js', name: 'buckets', tab: 'Buckets'},
+      {path: 'bucket', module: 'buckets/settings.js', name: 'settings'},
+      // objects
+    ],
+  },
+  {
+    title: 'History', key: 'h', pages: [
+      // history
+    ],
+  },
+  {
+    title: 'Identity', key: 'u', pages: [
+      // identity
+    ],
+  },
+  {
+    title: 'Cluster', key: 'o', pages: [
+      // cluster
+    ],
+  },
+  {
+    title: 'Events', key: 'e', pages: [
+      // events
+    ],
+  },
+];
