@@ -1,6 +1,6 @@
 // Drives the console in headless Chromium, against a running cluster.
 // Environment: CYX_CONSOLE, AWS_ENDPOINT_URL, the root key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and
-// optionally CYX_CHROMIUM and CYX_PICTURES (a directory for screenshots).
+// optionally CYX_CHROMIUM, CYX_TIMEOUT_MS and CYX_PICTURES (a directory for screenshots).
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { S3 } from '@aws-sdk/client-s3';
 import axe from 'axe-core';
 import puppeteer from 'puppeteer-core';
 
-const TIMEOUT_MS = 60_000;
+const TIMEOUT_MS = Number(process.env.CYX_TIMEOUT_MS ?? 60_000);
 const POLL_MS = 100;
 const DESKTOP = { width: 1280, height: 900 };
 const { env } = process;
