@@ -42,6 +42,7 @@ def http(work, *options):
     """Starts ./cyxcloud dev on free ports."""
     data, port = os.path.join(work, "data"), free_port()
     command = [CYXCLOUD, "dev", "--data", data, "--port", str(port), *options]
+    command.append("--set=notifications.targets=uploads=kafka:uploads")  # for the console's tests
     ports = ("BROKER_PORT", "BROKER_CONTROLLER_PORT", "PLACEMENT_PORT", "DEV_NODE_PORT")
     env = {f"CYXCLOUD_{name}": "0" for name in ports}
     with tempfile.TemporaryFile("a+b") as log, running(command, log, env) as process:

@@ -5,6 +5,7 @@ import shutil
 import urllib.error
 import urllib.request
 
+from clientchecks import pages
 from clientchecks.harness import HOME, Failed, check, require, run, sha256, skip
 from clientchecks.system.tools import REGION, can_mount, make_bucket, mounted, rclone_settings
 from clientchecks.testdata import BIG_MIB, PART_MIB
@@ -153,15 +154,16 @@ def javascript_checks(npm, endpoint, tree, big, work):
         with mounted(directory, *command, directory, env=env):
             run("node", os.path.join(home, "parquet.js"), "read", os.path.join(directory, "rows.parquet"))
 
-    def console():
-        make_bucket(endpoint, "clients-console")
-        run(os.path.join(HOME, "cyxcloud"), "cp", "--endpoint", endpoint, big, "s3://clients-console/big")
-        pictures = os.environ.get("CYX_PICTURES", os.path.join(work, "pictures"))
-        os.makedirs(pictures, exist_ok=True)
-        script = os.path.join(home, "console.js")
-        place = ("clients-console", "big", pictures)
-        command = ("node", script, os.environ["CYX_CONSOLE"], shutil.which("chromium"), *place)
-        run(*command, env={"AWS_ENDPOINT_URL": endpoint})
+    def console(file):
+        env = {"AWS_ENDPOINT_URL": endpoint, "CYX_CHROMIUM": shutil.which("chromium")}
+        env["CYX_PICTURES"] = os.environ.get("CYX_PICTURES", os.path.join(work, "pictures"))
+        # The dot reporter prints the failures last, where the output is kept.
+        run("node", "--test", "--test-reporter=dot", os.path.join(home, "console", file), env=env)
+
+    def admin_api():
+        script = pages.blocks("operations/admin-api.md", "Call it directly")[0].text
+        output = run("sh", "-c", script.replace("http://127.0.0.1:9001", os.environ["CYX_CONSOLE"]))
+        require('"state"' in output, f"unexpected status: {output[-300:]}")
 
     check("npm install", install)
     check(f"AWS SDK for JavaScript, {BIG_MIB} MiB", sdk)
@@ -169,8 +171,12 @@ def javascript_checks(npm, endpoint, tree, big, work):
         check("DuckDB reads Parquet from a mounted bucket", parquet)
     else:
         skip("DuckDB", "rclone or FUSE is unavailable")
+    if "CYX_CONSOLE" in os.environ:
+        check("the admin API with curl", admin_api)
     if shutil.which("chromium") and "CYX_CONSOLE" in os.environ:
-        check("the console in Chromium", console)
+        for file in sorted(os.listdir(os.path.join(home, "console"))):
+            if file.endswith(".test.js"):
+                check(f"the console in Chromium: {file}", lambda: console(file))
     else:
         skip("console", "Chromium or the console is unavailable")
 

@@ -3,7 +3,12 @@ package io.cyxcloud.e2e.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.server.admin.AdminService;
+import io.cyxcloud.server.admin.OpenApi;
+import io.cyxcloud.server.admin.api.AdminCluster;
+import io.cyxcloud.server.admin.api.Endpoint;
 import io.cyxcloud.server.config.ConfigKey;
+import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.metrics.Metric;
 import java.io.IOException;
@@ -123,6 +128,35 @@ class ReferencePagesTest {
     @Test
     void logPermissions() throws IOException {
         assertCurrent("log-permissions.md", LogPermissionsPage.render());
+    }
+
+    @Test
+    void adminApi() throws IOException {
+        List<Endpoint<?, ?>> endpoints =
+                AdminService.of(AdminCluster.local(new ConfigLoader().load())).endpoints();
+        Page page =
+                new Page("Admin API routes")
+                        .paragraph(
+                                "[The admin API](../operations/admin-api.md) explains authentication and the access column. The fields are in the [OpenAPI document](admin-api.json). Paths are below `"
+                                        + Endpoint.PREFIX
+                                        + "`.")
+                        .table(
+                                List.of("route", "action", "access", "purpose"),
+                                endpoints.stream()
+                                        .map(endpoint ->
+                                                List.of(
+                                                        Page.literal(
+                                                                endpoint.method()
+                                                                        + " "
+                                                                        + endpoint.path()),
+                                                        Page.literal(endpoint.action()),
+                                                        endpoint.access()
+                                                                .name()
+                                                                .toLowerCase(Locale.ROOT),
+                                                        endpoint.summary()))
+                                        .toList());
+        assertCurrent("admin-api.md", page.toString());
+        assertCurrent("admin-api.json", OpenApi.of(endpoints).toPrettyString() + "\n");
     }
 
     @Test

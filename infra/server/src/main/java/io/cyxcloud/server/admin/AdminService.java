@@ -14,6 +14,7 @@ import io.cyxcloud.server.admin.history.HistoryRoutes;
 import io.cyxcloud.server.admin.identity.IdentityRoutes;
 import io.cyxcloud.server.admin.job.Jobs;
 import io.cyxcloud.server.admin.keys.KeyRoutes;
+import io.cyxcloud.server.admin.notification.NotificationApi;
 import io.cyxcloud.server.config.CyxConfig;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -54,6 +55,7 @@ public final class AdminService {
                         HistoryRoutes.of(cluster),
                         KeyRoutes.of(cluster),
                         EventRoutes.of(cluster),
+                        NotificationApi.routes(cluster),
                         Jobs.routes(cluster))
                 .flatMap(List::stream)
                 .toList();

@@ -1,0 +1,88 @@
+package io.cyxcloud.server.admin.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.server.admin.api.AdminException;
+import io.cyxcloud.server.admin.api.Caller;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+class JobsTest {
+    private static final Jobs.Work ENDLESS =
+            _ -> {
+                new CountDownLatch(1).await();
+                throw new IllegalStateException();
+            };
+
+    private static Caller user(String name) {
+        Caller operator = Caller.operator();
+        return new Caller(
+                Credential.user(name, "secret", name, name, name),
+                Caller.Origin.SESSION,
+                operator.peer(),
+                operator.head(),
+                "id",
+                1);
+    }
+
+    private static JobApi.Job end(Jobs jobs, JobApi.Job job) {
+        return Awaitility.await()
+                .until(
+                        () -> jobs.find(Caller.operator(), job.id()).await(),
+                        now -> now.state() != JobApi.State.RUNNING);
+    }
+
+    @Test
+    void reportsResultsAndFailures() {
+        try (Jobs jobs = new Jobs()) {
+            JobApi.Job done =
+                    end(
+                            jobs,
+                            jobs.start(
+                                    user("a"),
+                                    JobApi.CANCEL,
+                                    "",
+                                    progress -> {
+                                        progress.set(2, 2);
+                                        return new Jobs.Outcome("fine", new JobApi.JobId("x"));
+                                    }));
+            assertThat(List.of(done.state(), done.done(), String.valueOf(done.result())))
+                    .containsExactly(JobApi.State.SUCCEEDED, 2L, "{\"id\":\"x\"}");
+            JobApi.Job failed =
+                    end(
+                            jobs,
+                            jobs.start(
+                                    user("a"),
+                                    JobApi.CANCEL,
+                                    "",
+                                    _ -> {
+                                        throw AdminException.conflict("why");
+                                    }));
+            assertThat(List.of(failed.state(), failed.message()))
+                    .containsExactly(JobApi.State.FAILED, "why");
+        }
+    }
+
+    @Test
+    void aUserSeesCancelsAndExhaustsOnlyItsOwnJobs() {
+        try (Jobs jobs = new Jobs()) {
+            List<JobApi.Job> started =
+                    Stream.generate(() -> jobs.start(user("a"), JobApi.CANCEL, "", ENDLESS))
+                            .limit(Jobs.RUNNING_PER_OWNER_MAX)
+                            .toList();
+            assertThatThrownBy(() -> jobs.start(user("a"), JobApi.CANCEL, "", ENDLESS))
+                    .hasMessageContaining("too many jobs");
+            JobApi.Job other = jobs.start(user("b"), JobApi.CANCEL, "", ENDLESS);
+            assertThat(jobs.list(user("b")).jobs()).containsExactly(other);
+            assertThatThrownBy(() -> jobs.find(user("a"), other.id()))
+                    .hasMessageContaining("no job");
+            var _ = jobs.find(user("a"), started.getFirst().id()).cancel();
+            assertThat(end(jobs, started.getFirst()).state()).isEqualTo(JobApi.State.CANCELLED);
+        }
+    }
+}
