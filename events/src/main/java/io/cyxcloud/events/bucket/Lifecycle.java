@@ -10,9 +10,14 @@ import java.util.concurrent.TimeUnit;
  * @param rules the rules, in the order submitted
  * @param transitionMinimum which transitions skip small objects
  * @param dayMs length of a lifecycle day in ms; 86,400,000 except in tests
+ * @param bucketName for the origin of expirations; empty until the rules are sent to the object
+ *     partitions
  */
 public record Lifecycle(
-        List<LifecycleRule> rules, TransitionMinimum transitionMinimum, long dayMs) {
+        List<LifecycleRule> rules,
+        TransitionMinimum transitionMinimum,
+        long dayMs,
+        String bucketName) {
     public static final long DAY_MS = TimeUnit.DAYS.toMillis(1);
 
     /** S3's limit. */
@@ -27,6 +32,16 @@ public record Lifecycle(
         if (dayMs < 1) {
             throw new IllegalArgumentException("day length must be positive: " + dayMs + " ms");
         }
+    }
+
+    /** Creates a configuration that does not name its bucket. */
+    public Lifecycle(List<LifecycleRule> rules, TransitionMinimum transitionMinimum, long dayMs) {
+        this(rules, transitionMinimum, dayMs, "");
+    }
+
+    /** Returns a copy that names its bucket. */
+    public Lifecycle withBucketName(String name) {
+        return new Lifecycle(rules, transitionMinimum, dayMs, name);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.cyxcloud.events.notification;
 
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.UploadId;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param partNumber part number for an event about a part; otherwise null
  * @param storageClass the new storage class; null unless the event is a lifecycle transition
  * @param annotation the annotation for an event about one; otherwise null
+ * @param origin the cause of the event
  */
 public record ObjectNotification(
         String target,
@@ -36,8 +38,9 @@ public record ObjectNotification(
         @Nullable UploadId upload,
         @Nullable Integer partNumber,
         @Nullable String storageClass,
-        @Nullable NotifiedAnnotation annotation) {
-    /** Creates a notification that is not about an annotation. */
+        @Nullable NotifiedAnnotation annotation,
+        RequestOrigin origin) {
+    /** Creates a notification without an annotation or an origin. */
     public ObjectNotification(
             String target,
             String rule,
@@ -68,7 +71,8 @@ public record ObjectNotification(
                 upload,
                 partNumber,
                 storageClass,
-                null);
+                null,
+                RequestOrigin.UNKNOWN);
     }
 
     /** Creates a notification that is not about a multipart upload or a transition. */

@@ -7,6 +7,8 @@ import io.cyxcloud.events.object.Encryption.KmsEncryption;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.RecordCopy;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
@@ -34,6 +36,19 @@ public sealed interface ObjectCommand {
     /** Commands about one key. */
     sealed interface ForKey extends ForBucket {
         String key();
+
+        /** Returns the cause of the command, which its events and notifications repeat. */
+        RequestOrigin origin();
+
+        /** Returns a copy with another origin. */
+        default ForKey withOrigin(RequestOrigin origin) {
+            return RecordCopy.with(this, "origin", origin);
+        }
+
+        /** Returns a copy that targets another bucket. */
+        default ForKey withBucket(BucketId bucket) {
+            return RecordCopy.with(this, "bucket", bucket);
+        }
     }
 
     /**
@@ -51,10 +66,33 @@ public sealed interface ObjectCommand {
             WriteCondition condition,
             WriteMethod method,
             long restoredFromMs,
-            List<Annotation> annotations)
+            List<Annotation> annotations,
+            RequestOrigin origin)
             implements ForKey {
         public CommitObject {
             annotations = List.copyOf(annotations);
+        }
+
+        /** Creates the command without an origin. */
+        public CommitObject(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                ObjectVersion version,
+                WriteCondition condition,
+                WriteMethod method,
+                long restoredFromMs,
+                List<Annotation> annotations) {
+            this(
+                    commandId,
+                    bucket,
+                    key,
+                    version,
+                    condition,
+                    method,
+                    restoredFromMs,
+                    annotations,
+                    RequestOrigin.UNKNOWN);
         }
 
         /** Creates a commit without annotations. */
@@ -111,8 +149,29 @@ public sealed interface ObjectCommand {
             WriteCondition condition,
             long atMs,
             @Nullable VersionName version,
-            boolean bypassGovernance)
+            boolean bypassGovernance,
+            RequestOrigin origin)
             implements ForVersion {
+        /** Creates the command without an origin. */
+        public DeleteObject(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                WriteCondition condition,
+                long atMs,
+                @Nullable VersionName version,
+                boolean bypassGovernance) {
+            this(
+                    commandId,
+                    bucket,
+                    key,
+                    condition,
+                    atMs,
+                    version,
+                    bypassGovernance,
+                    RequestOrigin.UNKNOWN);
+        }
+
         /** Creates a delete that specifies no version. */
         public DeleteObject(
                 CommandId commandId,
@@ -139,8 +198,27 @@ public sealed interface ObjectCommand {
             String key,
             @Nullable VersionName version,
             String requestedBy,
-            boolean bypassGovernance)
-            implements ForVersion {}
+            boolean bypassGovernance,
+            RequestOrigin origin)
+            implements ForVersion {
+        /** Creates the command without an origin. */
+        public EraseObject(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                @Nullable VersionName version,
+                String requestedBy,
+                boolean bypassGovernance) {
+            this(
+                    commandId,
+                    bucket,
+                    key,
+                    version,
+                    requestedBy,
+                    bypassGovernance,
+                    RequestOrigin.UNKNOWN);
+        }
+    }
 
     /**
      * Replaces the tags of a version.
@@ -153,12 +231,24 @@ public sealed interface ObjectCommand {
             String key,
             @Nullable VersionName version,
             Map<String, String> tags,
-            long atMs)
+            long atMs,
+            RequestOrigin origin)
             implements ForVersion {
         public static final int TAGS_MAX = 10;
 
         public TagObject {
             tags = Map.copyOf(tags);
+        }
+
+        /** Creates the command without an origin. */
+        public TagObject(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                @Nullable VersionName version,
+                Map<String, String> tags,
+                long atMs) {
+            this(commandId, bucket, key, version, tags, atMs, RequestOrigin.UNKNOWN);
         }
     }
 
@@ -177,8 +267,31 @@ public sealed interface ObjectCommand {
             VersionId expectedVersion,
             Annotation annotation,
             @Nullable Encryption encryption,
-            boolean bypassGovernance)
-            implements ForVersion {}
+            boolean bypassGovernance,
+            RequestOrigin origin)
+            implements ForVersion {
+        /** Creates the command without an origin. */
+        public PutAnnotation(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                @Nullable VersionName version,
+                VersionId expectedVersion,
+                Annotation annotation,
+                @Nullable Encryption encryption,
+                boolean bypassGovernance) {
+            this(
+                    commandId,
+                    bucket,
+                    key,
+                    version,
+                    expectedVersion,
+                    annotation,
+                    encryption,
+                    bypassGovernance,
+                    RequestOrigin.UNKNOWN);
+        }
+    }
 
     /**
      * Deletes an annotation of a version, if it exists.
@@ -194,8 +307,31 @@ public sealed interface ObjectCommand {
             VersionId expectedVersion,
             String name,
             boolean bypassGovernance,
-            long atMs)
-            implements ForVersion {}
+            long atMs,
+            RequestOrigin origin)
+            implements ForVersion {
+        /** Creates the command without an origin. */
+        public DeleteAnnotation(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                @Nullable VersionName version,
+                VersionId expectedVersion,
+                String name,
+                boolean bypassGovernance,
+                long atMs) {
+            this(
+                    commandId,
+                    bucket,
+                    key,
+                    version,
+                    expectedVersion,
+                    name,
+                    bypassGovernance,
+                    atMs,
+                    RequestOrigin.UNKNOWN);
+        }
+    }
 
     /**
      * Sets or removes the retention of a version.
@@ -210,8 +346,29 @@ public sealed interface ObjectCommand {
             @Nullable VersionName version,
             @Nullable Retention retention,
             boolean bypassGovernance,
-            long atMs)
-            implements ForVersion {}
+            long atMs,
+            RequestOrigin origin)
+            implements ForVersion {
+        /** Creates the command without an origin. */
+        public SetObjectRetention(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                @Nullable VersionName version,
+                @Nullable Retention retention,
+                boolean bypassGovernance,
+                long atMs) {
+            this(
+                    commandId,
+                    bucket,
+                    key,
+                    version,
+                    retention,
+                    bypassGovernance,
+                    atMs,
+                    RequestOrigin.UNKNOWN);
+        }
+    }
 
     /** Sets or removes the legal hold on a version. */
     record SetObjectLegalHold(
@@ -220,8 +377,20 @@ public sealed interface ObjectCommand {
             String key,
             @Nullable VersionName version,
             boolean legalHold,
-            long atMs)
-            implements ForVersion {}
+            long atMs,
+            RequestOrigin origin)
+            implements ForVersion {
+        /** Creates the command without an origin. */
+        public SetObjectLegalHold(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                @Nullable VersionName version,
+                boolean legalHold,
+                long atMs) {
+            this(commandId, bucket, key, version, legalHold, atMs, RequestOrigin.UNKNOWN);
+        }
+    }
 
     /**
      * Replaces the ACL of a version.
@@ -237,8 +406,29 @@ public sealed interface ObjectCommand {
             @Nullable VersionName version,
             VersionId expectedVersion,
             @Nullable Acl acl,
-            long atMs)
-            implements ForVersion {}
+            long atMs,
+            RequestOrigin origin)
+            implements ForVersion {
+        /** Creates the command without an origin. */
+        public SetObjectAcl(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                @Nullable VersionName version,
+                VersionId expectedVersion,
+                @Nullable Acl acl,
+                long atMs) {
+            this(
+                    commandId,
+                    bucket,
+                    key,
+                    version,
+                    expectedVersion,
+                    acl,
+                    atMs,
+                    RequestOrigin.UNKNOWN);
+        }
+    }
 
     /**
      * Replaces the location of a version's bytes if they are still at the expected location.
@@ -259,8 +449,21 @@ public sealed interface ObjectCommand {
             ExactVersion version,
             @Nullable StreamId from,
             ObjectBody body,
-            @Nullable String storageClass)
+            @Nullable String storageClass,
+            RequestOrigin origin)
             implements ForVersion {
+        /** Creates the command without an origin. */
+        public RelocateData(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                ExactVersion version,
+                @Nullable StreamId from,
+                ObjectBody body,
+                @Nullable String storageClass) {
+            this(commandId, bucket, key, version, from, body, storageClass, RequestOrigin.UNKNOWN);
+        }
+
         /** Creates a relocation that keeps the storage class. */
         public RelocateData(
                 CommandId commandId,
@@ -274,7 +477,7 @@ public sealed interface ObjectCommand {
 
         /** Returns this relocation as a transition to a storage class. */
         public RelocateData asTransitionTo(String target) {
-            return new RelocateData(commandId, bucket, key, version, from, body, target);
+            return new RelocateData(commandId, bucket, key, version, from, body, target, origin);
         }
     }
 
@@ -291,10 +494,22 @@ public sealed interface ObjectCommand {
             String key,
             ExactVersion version,
             List<WrappedKey> keys,
-            @Nullable Encryption encryption)
+            @Nullable Encryption encryption,
+            RequestOrigin origin)
             implements ForVersion {
         public RewrapKeys {
             keys = List.copyOf(keys);
+        }
+
+        /** Creates the command without an origin. */
+        public RewrapKeys(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                ExactVersion version,
+                List<WrappedKey> keys,
+                @Nullable Encryption encryption) {
+            this(commandId, bucket, key, version, keys, encryption, RequestOrigin.UNKNOWN);
         }
     }
 
@@ -313,10 +528,33 @@ public sealed interface ObjectCommand {
             VersionId expectedVersion,
             KmsEncryption encryption,
             List<WrappedKey> keys,
-            long atMs)
+            long atMs,
+            RequestOrigin origin)
             implements ForVersion {
         public UpdateEncryption {
             keys = List.copyOf(keys);
+        }
+
+        /** Creates the command without an origin. */
+        public UpdateEncryption(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                @Nullable VersionName version,
+                VersionId expectedVersion,
+                KmsEncryption encryption,
+                List<WrappedKey> keys,
+                long atMs) {
+            this(
+                    commandId,
+                    bucket,
+                    key,
+                    version,
+                    expectedVersion,
+                    encryption,
+                    keys,
+                    atMs,
+                    RequestOrigin.UNKNOWN);
         }
     }
 
@@ -326,8 +564,20 @@ public sealed interface ObjectCommand {
             String key,
             UploadId upload,
             ObjectTemplate template,
-            long atMs)
-            implements ForKey {}
+            long atMs,
+            RequestOrigin origin)
+            implements ForKey {
+        /** Creates the command without an origin. */
+        public StartUpload(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                UploadId upload,
+                ObjectTemplate template,
+                long atMs) {
+            this(commandId, bucket, key, upload, template, atMs, RequestOrigin.UNKNOWN);
+        }
+    }
 
     /**
      * Adds a part to a multipart upload, or replaces the part with the same number.
@@ -340,8 +590,20 @@ public sealed interface ObjectCommand {
             String key,
             UploadId upload,
             UploadPart part,
-            boolean copied)
+            boolean copied,
+            RequestOrigin origin)
             implements ForKey {
+        /** Creates the command without an origin. */
+        public CommitPart(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                UploadId upload,
+                UploadPart part,
+                boolean copied) {
+            this(commandId, bucket, key, upload, part, copied, RequestOrigin.UNKNOWN);
+        }
+
         /** Creates a commit for UploadPart. */
         public CommitPart(
                 CommandId commandId,
@@ -368,15 +630,52 @@ public sealed interface ObjectCommand {
             List<PartReference> parts,
             WriteCondition condition,
             long atMs,
-            @Nullable String checksum)
+            @Nullable String checksum,
+            RequestOrigin origin)
             implements ForKey {
         public CompleteUpload {
             parts = List.copyOf(parts);
         }
+
+        /** Creates the command without an origin. */
+        public CompleteUpload(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                UploadId upload,
+                VersionId version,
+                List<PartReference> parts,
+                WriteCondition condition,
+                long atMs,
+                @Nullable String checksum) {
+            this(
+                    commandId,
+                    bucket,
+                    key,
+                    upload,
+                    version,
+                    parts,
+                    condition,
+                    atMs,
+                    checksum,
+                    RequestOrigin.UNKNOWN);
+        }
     }
 
-    record AbortUpload(CommandId commandId, BucketId bucket, String key, UploadId upload, long atMs)
-            implements ForKey {}
+    record AbortUpload(
+            CommandId commandId,
+            BucketId bucket,
+            String key,
+            UploadId upload,
+            long atMs,
+            RequestOrigin origin)
+            implements ForKey {
+        /** Creates the command without an origin. */
+        public AbortUpload(
+                CommandId commandId, BucketId bucket, String key, UploadId upload, long atMs) {
+            this(commandId, bucket, key, upload, atMs, RequestOrigin.UNKNOWN);
+        }
+    }
 
     /**
      * Expires a version if the partition's lifecycle rules make it due at the current log time. The
@@ -385,15 +684,31 @@ public sealed interface ObjectCommand {
      * @param version a noncurrent version; null for the current version
      */
     record ExpireVersion(
-            CommandId commandId, BucketId bucket, String key, @Nullable VersionName version)
-            implements ForVersion {}
+            CommandId commandId,
+            BucketId bucket,
+            String key,
+            @Nullable VersionName version,
+            RequestOrigin origin)
+            implements ForVersion {
+        /** Creates the command without an origin. */
+        public ExpireVersion(
+                CommandId commandId, BucketId bucket, String key, @Nullable VersionName version) {
+            this(commandId, bucket, key, version, RequestOrigin.UNKNOWN);
+        }
+    }
 
     /**
      * Aborts a multipart upload if the partition's lifecycle rules make it due at the current log
      * time.
      */
-    record ExpireUpload(CommandId commandId, BucketId bucket, String key, UploadId upload)
-            implements ForKey {}
+    record ExpireUpload(
+            CommandId commandId, BucketId bucket, String key, UploadId upload, RequestOrigin origin)
+            implements ForKey {
+        /** Creates the command without an origin. */
+        public ExpireUpload(CommandId commandId, BucketId bucket, String key, UploadId upload) {
+            this(commandId, bucket, key, upload, RequestOrigin.UNKNOWN);
+        }
+    }
 
     /**
      * Fences the bucket in this partition, so that new writes are rejected. The reply reports

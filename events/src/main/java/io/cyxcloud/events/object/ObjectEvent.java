@@ -7,6 +7,8 @@ import io.cyxcloud.events.object.Encryption.KmsEncryption;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.RecordCopy;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
@@ -22,6 +24,19 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface ObjectEvent {
     BucketId bucket();
+
+    /** Events about one key. Deciders create them without an origin, and no fold reads it. */
+    sealed interface OfKey extends ObjectEvent {
+        String key();
+
+        /** Returns the origin of the command that caused the event. */
+        RequestOrigin origin();
+
+        /** Returns a copy with another origin. */
+        default OfKey withOrigin(RequestOrigin origin) {
+            return RecordCopy.with(this, "origin", origin);
+        }
+    }
 
     /**
      * A new version became current. A null version permanently replaces the key's previous null
@@ -39,8 +54,29 @@ public sealed interface ObjectEvent {
             ObjectVersion version,
             @Nullable UploadId fromUpload,
             long sequence,
-            boolean nullVersion)
-            implements ObjectEvent {
+            boolean nullVersion,
+            RequestOrigin origin)
+            implements OfKey {
+        /** Creates the event without an origin. */
+        public ObjectCommitted(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                ObjectVersion version,
+                @Nullable UploadId fromUpload,
+                long sequence,
+                boolean nullVersion) {
+            this(
+                    commandId,
+                    bucket,
+                    key,
+                    version,
+                    fromUpload,
+                    sequence,
+                    nullVersion,
+                    RequestOrigin.UNKNOWN);
+        }
+
         /** Creates the event for a bucket that was never versioned. */
         public ObjectCommitted(
                 CommandId commandId,
@@ -68,15 +104,48 @@ public sealed interface ObjectEvent {
             VersionId version,
             long sequence,
             boolean nullVersion,
-            long atMs)
-            implements ObjectEvent {}
+            long atMs,
+            RequestOrigin origin)
+            implements OfKey {
+        /** Creates the event without an origin. */
+        public DeleteMarkerCreated(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                VersionId version,
+                long sequence,
+                boolean nullVersion,
+                long atMs) {
+            this(
+                    commandId,
+                    bucket,
+                    key,
+                    version,
+                    sequence,
+                    nullVersion,
+                    atMs,
+                    RequestOrigin.UNKNOWN);
+        }
+    }
 
     /**
      * An object version or a delete marker was permanently deleted. The newest remaining version is
      * current.
      */
-    record ObjectDeleted(BucketId bucket, String key, VersionId version, long atMs, long sequence)
-            implements ObjectEvent {
+    record ObjectDeleted(
+            BucketId bucket,
+            String key,
+            VersionId version,
+            long atMs,
+            long sequence,
+            RequestOrigin origin)
+            implements OfKey {
+        /** Creates the event without an origin. */
+        public ObjectDeleted(
+                BucketId bucket, String key, VersionId version, long atMs, long sequence) {
+            this(bucket, key, version, atMs, sequence, RequestOrigin.UNKNOWN);
+        }
+
         /** Creates the event for a bucket that was never versioned. */
         public ObjectDeleted(BucketId bucket, String key, VersionId version, long atMs) {
             this(bucket, key, version, atMs, 0);
@@ -92,10 +161,25 @@ public sealed interface ObjectEvent {
      * @param atMs log time of the command, Unix ms
      */
     record ObjectErased(
-            BucketId bucket, String key, List<VersionId> versions, String requestedBy, long atMs)
-            implements ObjectEvent {
+            BucketId bucket,
+            String key,
+            List<VersionId> versions,
+            String requestedBy,
+            long atMs,
+            RequestOrigin origin)
+            implements OfKey {
         public ObjectErased {
             versions = List.copyOf(versions);
+        }
+
+        /** Creates the event without an origin. */
+        public ObjectErased(
+                BucketId bucket,
+                String key,
+                List<VersionId> versions,
+                String requestedBy,
+                long atMs) {
+            this(bucket, key, versions, requestedBy, atMs, RequestOrigin.UNKNOWN);
         }
     }
 
@@ -105,10 +189,22 @@ public sealed interface ObjectEvent {
             VersionId version,
             long sequence,
             Map<String, String> tags,
-            long atMs)
-            implements ObjectEvent {
+            long atMs,
+            RequestOrigin origin)
+            implements OfKey {
         public ObjectTagged {
             tags = Map.copyOf(tags);
+        }
+
+        /** Creates the event without an origin. */
+        public ObjectTagged(
+                BucketId bucket,
+                String key,
+                VersionId version,
+                long sequence,
+                Map<String, String> tags,
+                long atMs) {
+            this(bucket, key, version, sequence, tags, atMs, RequestOrigin.UNKNOWN);
         }
     }
 
@@ -126,11 +222,32 @@ public sealed interface ObjectEvent {
             long sequence,
             List<Annotation> written,
             List<VersionId> removed,
-            long totalBytes)
-            implements ObjectEvent {
+            long totalBytes,
+            RequestOrigin origin)
+            implements OfKey {
         public AnnotationsChanged {
             written = List.copyOf(written);
             removed = List.copyOf(removed);
+        }
+
+        /** Creates the event without an origin. */
+        public AnnotationsChanged(
+                BucketId bucket,
+                String key,
+                VersionId version,
+                long sequence,
+                List<Annotation> written,
+                List<VersionId> removed,
+                long totalBytes) {
+            this(
+                    bucket,
+                    key,
+                    version,
+                    sequence,
+                    written,
+                    removed,
+                    totalBytes,
+                    RequestOrigin.UNKNOWN);
         }
 
         /** Returns this event as it is logged. */
@@ -142,7 +259,8 @@ public sealed interface ObjectEvent {
                     sequence,
                     written.stream().map(Annotation::withoutInlineBytes).toList(),
                     removed,
-                    totalBytes);
+                    totalBytes,
+                    origin);
         }
     }
 
@@ -152,8 +270,20 @@ public sealed interface ObjectEvent {
             VersionId version,
             long sequence,
             @Nullable Retention retention,
-            long atMs)
-            implements ObjectEvent {}
+            long atMs,
+            RequestOrigin origin)
+            implements OfKey {
+        /** Creates the event without an origin. */
+        public ObjectRetentionSet(
+                BucketId bucket,
+                String key,
+                VersionId version,
+                long sequence,
+                @Nullable Retention retention,
+                long atMs) {
+            this(bucket, key, version, sequence, retention, atMs, RequestOrigin.UNKNOWN);
+        }
+    }
 
     record ObjectLegalHoldSet(
             BucketId bucket,
@@ -161,8 +291,20 @@ public sealed interface ObjectEvent {
             VersionId version,
             long sequence,
             boolean legalHold,
-            long atMs)
-            implements ObjectEvent {}
+            long atMs,
+            RequestOrigin origin)
+            implements OfKey {
+        /** Creates the event without an origin. */
+        public ObjectLegalHoldSet(
+                BucketId bucket,
+                String key,
+                VersionId version,
+                long sequence,
+                boolean legalHold,
+                long atMs) {
+            this(bucket, key, version, sequence, legalHold, atMs, RequestOrigin.UNKNOWN);
+        }
+    }
 
     /**
      * The ACL of a version was replaced.
@@ -175,8 +317,20 @@ public sealed interface ObjectEvent {
             VersionId version,
             long sequence,
             @Nullable Acl acl,
-            long atMs)
-            implements ObjectEvent {}
+            long atMs,
+            RequestOrigin origin)
+            implements OfKey {
+        /** Creates the event without an origin. */
+        public ObjectAclSet(
+                BucketId bucket,
+                String key,
+                VersionId version,
+                long sequence,
+                @Nullable Acl acl,
+                long atMs) {
+            this(bucket, key, version, sequence, acl, atMs, RequestOrigin.UNKNOWN);
+        }
+    }
 
     /**
      * A version's bytes moved to another location. Nothing that a client can see has changed.
@@ -190,16 +344,43 @@ public sealed interface ObjectEvent {
             VersionId version,
             long sequence,
             boolean removed,
-            ObjectBody body)
-            implements ObjectEvent {}
+            ObjectBody body,
+            RequestOrigin origin)
+            implements OfKey {
+        /** Creates the event without an origin. */
+        public DataRelocated(
+                BucketId bucket,
+                String key,
+                VersionId version,
+                long sequence,
+                boolean removed,
+                ObjectBody body) {
+            this(bucket, key, version, sequence, removed, body, RequestOrigin.UNKNOWN);
+        }
+    }
 
     /**
      * A lifecycle rule changed the storage class of a version. If its bytes moved, a {@link
      * DataRelocated} precedes this event.
      */
     record ObjectTransitioned(
-            BucketId bucket, String key, VersionId version, long sequence, String storageClass)
-            implements ObjectEvent {}
+            BucketId bucket,
+            String key,
+            VersionId version,
+            long sequence,
+            String storageClass,
+            RequestOrigin origin)
+            implements OfKey {
+        /** Creates the event without an origin. */
+        public ObjectTransitioned(
+                BucketId bucket,
+                String key,
+                VersionId version,
+                long sequence,
+                String storageClass) {
+            this(bucket, key, version, sequence, storageClass, RequestOrigin.UNKNOWN);
+        }
+    }
 
     /**
      * Data keys of a version are wrapped by a newer key-encryption key. Nothing that a client can
@@ -208,10 +389,25 @@ public sealed interface ObjectEvent {
      * @param keys the new keys; each replaces the one with its nonce prefix
      */
     record KeysRewrapped(
-            BucketId bucket, String key, VersionId version, long sequence, List<WrappedKey> keys)
-            implements ObjectEvent {
+            BucketId bucket,
+            String key,
+            VersionId version,
+            long sequence,
+            List<WrappedKey> keys,
+            RequestOrigin origin)
+            implements OfKey {
         public KeysRewrapped {
             keys = List.copyOf(keys);
+        }
+
+        /** Creates the event without an origin. */
+        public KeysRewrapped(
+                BucketId bucket,
+                String key,
+                VersionId version,
+                long sequence,
+                List<WrappedKey> keys) {
+            this(bucket, key, version, sequence, keys, RequestOrigin.UNKNOWN);
         }
     }
 
@@ -226,10 +422,22 @@ public sealed interface ObjectEvent {
             VersionId version,
             long sequence,
             KmsEncryption encryption,
-            List<WrappedKey> keys)
-            implements ObjectEvent {
+            List<WrappedKey> keys,
+            RequestOrigin origin)
+            implements OfKey {
         public EncryptionUpdated {
             keys = List.copyOf(keys);
+        }
+
+        /** Creates the event without an origin. */
+        public EncryptionUpdated(
+                BucketId bucket,
+                String key,
+                VersionId version,
+                long sequence,
+                KmsEncryption encryption,
+                List<WrappedKey> keys) {
+            this(bucket, key, version, sequence, encryption, keys, RequestOrigin.UNKNOWN);
         }
     }
 
@@ -239,19 +447,54 @@ public sealed interface ObjectEvent {
             String key,
             UploadId upload,
             ObjectTemplate template,
-            long atMs)
-            implements ObjectEvent {}
+            long atMs,
+            RequestOrigin origin)
+            implements OfKey {
+        /** Creates the event without an origin. */
+        public UploadStarted(
+                CommandId commandId,
+                BucketId bucket,
+                String key,
+                UploadId upload,
+                ObjectTemplate template,
+                long atMs) {
+            this(commandId, bucket, key, upload, template, atMs, RequestOrigin.UNKNOWN);
+        }
+    }
 
-    record PartCommitted(BucketId bucket, String key, UploadId upload, UploadPart part)
-            implements ObjectEvent {}
+    record PartCommitted(
+            BucketId bucket, String key, UploadId upload, UploadPart part, RequestOrigin origin)
+            implements OfKey {
+        /** Creates the event without an origin. */
+        public PartCommitted(BucketId bucket, String key, UploadId upload, UploadPart part) {
+            this(bucket, key, upload, part, RequestOrigin.UNKNOWN);
+        }
+    }
 
     /** A multipart upload completed, and its parts now belong to the given version. */
     record UploadCompleted(
-            BucketId bucket, String key, UploadId upload, VersionId version, long atMs)
-            implements ObjectEvent {}
+            BucketId bucket,
+            String key,
+            UploadId upload,
+            VersionId version,
+            long atMs,
+            RequestOrigin origin)
+            implements OfKey {
+        /** Creates the event without an origin. */
+        public UploadCompleted(
+                BucketId bucket, String key, UploadId upload, VersionId version, long atMs) {
+            this(bucket, key, upload, version, atMs, RequestOrigin.UNKNOWN);
+        }
+    }
 
-    record UploadAborted(BucketId bucket, String key, UploadId upload, long atMs)
-            implements ObjectEvent {}
+    record UploadAborted(
+            BucketId bucket, String key, UploadId upload, long atMs, RequestOrigin origin)
+            implements OfKey {
+        /** Creates the event without an origin. */
+        public UploadAborted(BucketId bucket, String key, UploadId upload, long atMs) {
+            this(bucket, key, upload, atMs, RequestOrigin.UNKNOWN);
+        }
+    }
 
     record BucketFenced(BucketId bucket, DeletionId deletion, boolean empty)
             implements ObjectEvent {}

@@ -53,16 +53,15 @@ public final class PutAcl implements OperationHandler {
         Backend backend = call.backend();
         var _ =
                 S3ErrorMapper.accepted(
-                        backend.metadata()
-                                .execute(
-                                        new ObjectCommand.SetObjectAcl(
-                                                backend.commandId(),
-                                                call.bucket(),
-                                                call.key(),
-                                                VersionParameter.of(call.query()),
-                                                found.row().version().id(),
-                                                ObjectAcls.toStored(acl, acls),
-                                                backend.nowMs().getAsLong())));
+                        call.execute(
+                                new ObjectCommand.SetObjectAcl(
+                                        backend.commandId(),
+                                        call.bucket(),
+                                        call.key(),
+                                        VersionParameter.of(call.query()),
+                                        found.row().version().id(),
+                                        ObjectAcls.toStored(acl, acls),
+                                        backend.nowMs().getAsLong())));
         return new Reply.Empty(200, found.header());
     }
 

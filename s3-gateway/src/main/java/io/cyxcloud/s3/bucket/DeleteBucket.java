@@ -29,7 +29,7 @@ public final class DeleteBucket implements OperationHandler {
         Backend backend = call.backend();
         BucketReply reply = backend.metadata().deleteBucket(row.name());
         if (isNotEmpty(reply) && !hasVersions(backend, row.bucket())) {
-            abortUploads(backend, row.bucket());
+            abortUploads(call, row.bucket());
             reply = backend.metadata().deleteBucket(row.name());
         }
         if (reply instanceof BucketReply.BucketRejected rejected) {
@@ -50,12 +50,13 @@ public final class DeleteBucket implements OperationHandler {
     }
 
     /** Aborts all uploads, ignoring any that finish concurrently. */
-    private static void abortUploads(Backend backend, BucketId bucket) {
+    private static void abortUploads(S3Call call, BucketId bucket) {
+        Backend backend = call.backend();
         UploadPage page;
         UploadsQuery query = new UploadsQuery(bucket, "", "", "", null, ListQuery.KEYS_MAX);
         do {
             page = backend.metadata().uploads(query);
-            page.entries().forEach(upload -> abort(backend, bucket, upload));
+            page.entries().forEach(upload -> abort(call, bucket, upload));
             query =
                     new UploadsQuery(
                             bucket,
@@ -67,17 +68,17 @@ public final class DeleteBucket implements OperationHandler {
         } while (page.truncated());
     }
 
-    private static void abort(Backend backend, BucketId bucket, ListedUpload upload) {
+    private static void abort(S3Call call, BucketId bucket, ListedUpload upload) {
+        Backend backend = call.backend();
         try {
             S3ErrorMapper.accepted(
-                    backend.metadata()
-                            .execute(
-                                    new ObjectCommand.AbortUpload(
-                                            backend.commandId(),
-                                            bucket,
-                                            upload.key(),
-                                            upload.upload(),
-                                            backend.nowMs().getAsLong())));
+                    call.execute(
+                            new ObjectCommand.AbortUpload(
+                                    backend.commandId(),
+                                    bucket,
+                                    upload.key(),
+                                    upload.upload(),
+                                    backend.nowMs().getAsLong())));
         } catch (S3Exception e) {
             if (e.error() != S3Error.NO_SUCH_UPLOAD) {
                 throw e;

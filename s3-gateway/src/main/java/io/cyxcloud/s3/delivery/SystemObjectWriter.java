@@ -7,6 +7,7 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.ingest.api.BodySource;
 import io.cyxcloud.s3.body.DigestingSource;
 import io.cyxcloud.s3.body.Upload;
@@ -27,21 +28,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SystemObjectWriter {
     private final Backend backend;
+    private final String task;
     private final @Nullable Acl acl;
 
     /** Creates a writer whose objects are private to the bucket owner. */
-    public SystemObjectWriter(Backend backend) {
-        this(backend, null);
+    public SystemObjectWriter(Backend backend, String task) {
+        this(backend, task, null);
     }
 
-    private SystemObjectWriter(Backend backend, @Nullable Acl acl) {
+    private SystemObjectWriter(Backend backend, String task, @Nullable Acl acl) {
+        this.task = task;
         this.backend = backend;
         this.acl = acl;
     }
 
     /** Returns a copy that applies this ACL. Null means private to the bucket owner. */
     public SystemObjectWriter withAcl(@Nullable Acl list) {
-        return new SystemObjectWriter(backend, list);
+        return new SystemObjectWriter(backend, task, list);
     }
 
     /** Returns the target bucket, or null if it no longer exists or has a different owner. */
@@ -106,11 +109,14 @@ public final class SystemObjectWriter {
                         backend.metadata()
                                 .execute(
                                         new CommitObject(
-                                                backend.commandId(),
-                                                target.bucket(),
-                                                key,
-                                                version,
-                                                condition)));
+                                                        backend.commandId(),
+                                                        target.bucket(),
+                                                        key,
+                                                        version,
+                                                        condition)
+                                                .withOrigin(
+                                                        RequestOrigin.system(
+                                                                task, target.name()))));
         return version;
     }
 

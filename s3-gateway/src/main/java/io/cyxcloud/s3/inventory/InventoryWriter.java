@@ -33,7 +33,7 @@ public final class InventoryWriter {
 
     public InventoryWriter(Backend backend) {
         this.backend = backend;
-        this.objects = new SystemObjectWriter(backend);
+        this.objects = new SystemObjectWriter(backend, "inventory");
     }
 
     /** Returns the log time that schedules reports, in Unix ms. */

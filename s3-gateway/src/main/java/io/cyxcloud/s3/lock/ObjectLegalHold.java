@@ -32,15 +32,14 @@ public final class ObjectLegalHold implements OperationHandler {
         boolean hold = LockParser.legalHold(call.document(DOCUMENT_BYTES_MAX));
         var _ =
                 S3ErrorMapper.accepted(
-                        backend.metadata()
-                                .execute(
-                                        new ObjectCommand.SetObjectLegalHold(
-                                                backend.commandId(),
-                                                call.bucket(),
-                                                call.key(),
-                                                VersionParameter.of(call.query()),
-                                                hold,
-                                                backend.nowMs().getAsLong())));
+                        call.execute(
+                                new ObjectCommand.SetObjectLegalHold(
+                                        backend.commandId(),
+                                        call.bucket(),
+                                        call.key(),
+                                        VersionParameter.of(call.query()),
+                                        hold,
+                                        backend.nowMs().getAsLong())));
         return Reply.empty(200);
     }
 }

@@ -39,16 +39,15 @@ public final class ObjectRetention implements OperationHandler {
         Retention retention = LockParser.retention(call.document(DOCUMENT_BYTES_MAX), nowMs);
         var _ =
                 S3ErrorMapper.accepted(
-                        backend.metadata()
-                                .execute(
-                                        new ObjectCommand.SetObjectRetention(
-                                                backend.commandId(),
-                                                call.bucket(),
-                                                call.key(),
-                                                VersionParameter.of(call.query()),
-                                                retention,
-                                                LockParser.bypassesGovernance(call.headers()),
-                                                nowMs)));
+                        call.execute(
+                                new ObjectCommand.SetObjectRetention(
+                                        backend.commandId(),
+                                        call.bucket(),
+                                        call.key(),
+                                        VersionParameter.of(call.query()),
+                                        retention,
+                                        LockParser.bypassesGovernance(call.headers()),
+                                        nowMs)));
         return Reply.empty(200);
     }
 

@@ -24,7 +24,7 @@ public final class AccessLogObjectWriter {
 
     public AccessLogObjectWriter(Backend backend) {
         this.backend = backend;
-        this.objects = new SystemObjectWriter(backend);
+        this.objects = new SystemObjectWriter(backend, "access-log");
     }
 
     /** Returns the bucket's current access log, or null if logging is disabled. */

@@ -20,14 +20,13 @@ public final class AbortMultipartUpload implements OperationHandler {
         UploadRow row = Parts.row(call, call.bucket(), upload);
         call.authorizeFound(row.template());
         S3ErrorMapper.accepted(
-                backend.metadata()
-                        .execute(
-                                new ObjectCommand.AbortUpload(
-                                        backend.commandId(),
-                                        call.bucket(),
-                                        call.key(),
-                                        upload,
-                                        backend.nowMs().getAsLong())));
+                call.execute(
+                        new ObjectCommand.AbortUpload(
+                                backend.commandId(),
+                                call.bucket(),
+                                call.key(),
+                                upload,
+                                backend.nowMs().getAsLong())));
         return new Reply.Empty(204, VersionParameter.header(row.name()));
     }
 }

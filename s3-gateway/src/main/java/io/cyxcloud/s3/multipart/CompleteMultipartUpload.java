@@ -82,18 +82,17 @@ public final class CompleteMultipartUpload implements OperationHandler {
         }
         List<PartReference> listed = requestedParts.stream().map(RequestedPart::reference).toList();
         ObjectReply reply =
-                backend.metadata()
-                        .execute(
-                                new ObjectCommand.CompleteUpload(
-                                        backend.commandId(),
-                                        bucket,
-                                        call.key(),
-                                        upload,
-                                        upload.version(),
-                                        listed,
-                                        condition,
-                                        backend.nowMs().getAsLong(),
-                                        expected));
+                call.execute(
+                        new ObjectCommand.CompleteUpload(
+                                backend.commandId(),
+                                bucket,
+                                call.key(),
+                                upload,
+                                upload.version(),
+                                listed,
+                                condition,
+                                backend.nowMs().getAsLong(),
+                                expected));
         ObjectReply.ObjectWritten written = written(call, bucket, upload, listed, reply);
         if (template == null) {
             checkCompleted(call, written);

@@ -42,27 +42,26 @@ public final class CreateMultipartUpload implements OperationHandler {
         UploadId upload = backend.uploadId();
         ObjectReply.ObjectAccepted started =
                 S3ErrorMapper.accepted(
-                        backend.metadata()
-                                .execute(
-                                        new ObjectCommand.StartUpload(
-                                                backend.commandId(),
-                                                call.bucket(),
-                                                call.key(),
-                                                upload,
-                                                new ObjectTemplate(
-                                                        storageClass,
-                                                        meta.system(),
-                                                        meta.user(),
-                                                        checksum,
-                                                        extras.tags(),
-                                                        extras.retention(),
-                                                        extras.legalHold(),
-                                                        extras.acl(),
-                                                        key.encryption(),
-                                                        call.isAnonymous()
-                                                                ? null
-                                                                : call.caller().ownerId()),
-                                                backend.nowMs().getAsLong())));
+                        call.execute(
+                                new ObjectCommand.StartUpload(
+                                        backend.commandId(),
+                                        call.bucket(),
+                                        call.key(),
+                                        upload,
+                                        new ObjectTemplate(
+                                                storageClass,
+                                                meta.system(),
+                                                meta.user(),
+                                                checksum,
+                                                extras.tags(),
+                                                extras.retention(),
+                                                extras.legalHold(),
+                                                extras.acl(),
+                                                key.encryption(),
+                                                call.isAnonymous()
+                                                        ? null
+                                                        : call.caller().ownerId()),
+                                        backend.nowMs().getAsLong())));
         responseHeaders.putAll(LifecycleFormatter.abortHeaders(started.expiry()));
         responseHeaders.putAll(VersionParameter.header(started.name()));
         return new Reply.Document(

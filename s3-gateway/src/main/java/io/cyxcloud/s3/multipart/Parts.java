@@ -103,15 +103,8 @@ final class Parts {
     /** Like {@link #commit}, but returns a rejection instead of throwing it. */
     static ObjectReply execute(
             S3Call call, BucketId bucket, UploadId upload, UploadPart part, boolean copied) {
-        return call.backend()
-                .metadata()
-                .execute(
-                        new ObjectCommand.CommitPart(
-                                call.backend().commandId(),
-                                bucket,
-                                call.key(),
-                                upload,
-                                part,
-                                copied));
+        return call.execute(
+                new ObjectCommand.CommitPart(
+                        call.backend().commandId(), bucket, call.key(), upload, part, copied));
     }
 }

@@ -215,17 +215,16 @@ public final class CopyObject implements OperationHandler {
             ObjectVersion version,
             List<Annotation> annotations) {
         Backend backend = call.backend();
-        return backend.metadata()
-                .execute(
-                        new ObjectCommand.CommitObject(
-                                backend.commandId(),
-                                bucket,
-                                call.key(),
-                                version,
-                                condition,
-                                WriteMethod.COPY,
-                                0,
-                                annotations));
+        return call.execute(
+                new ObjectCommand.CommitObject(
+                        backend.commandId(),
+                        bucket,
+                        call.key(),
+                        version,
+                        condition,
+                        WriteMethod.COPY,
+                        0,
+                        annotations));
     }
 
     private static Reply result(

@@ -22,17 +22,16 @@ public final class DeleteObject implements OperationHandler {
         Backend backend = call.backend();
         ObjectAccepted accepted =
                 S3ErrorMapper.accepted(
-                        backend.metadata()
-                                .execute(
-                                        new ObjectCommand.DeleteObject(
-                                                backend.commandId(),
-                                                call.bucket(),
-                                                call.key(),
-                                                Parameters.deleteCondition(
-                                                        call.headers().first("if-match")),
-                                                backend.nowMs().getAsLong(),
-                                                VersionParameter.of(call.query()),
-                                                LockParser.bypassesGovernance(call.headers()))));
+                        call.execute(
+                                new ObjectCommand.DeleteObject(
+                                        backend.commandId(),
+                                        call.bucket(),
+                                        call.key(),
+                                        Parameters.deleteCondition(
+                                                call.headers().first("if-match")),
+                                        backend.nowMs().getAsLong(),
+                                        VersionParameter.of(call.query()),
+                                        LockParser.bypassesGovernance(call.headers()))));
         Map<String, String> headers = new TreeMap<>(VersionParameter.header(accepted.name()));
         if (accepted.deleteMarker()) {
             headers.put(VersionParameter.MARKER_HEADER, "true");

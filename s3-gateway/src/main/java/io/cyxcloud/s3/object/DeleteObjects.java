@@ -114,18 +114,15 @@ public final class DeleteObjects implements OperationHandler {
                             call.headers(), key, version, object.childText("ETag")));
             ObjectAccepted accepted =
                     S3ErrorMapper.accepted(
-                            backend.metadata()
-                                    .execute(
-                                            new ObjectCommand.DeleteObject(
-                                                    backend.commandId(),
-                                                    bucket,
-                                                    key,
-                                                    Parameters.deleteCondition(
-                                                            object.childText("ETag")),
-                                                    backend.nowMs().getAsLong(),
-                                                    named,
-                                                    LockParser.bypassesGovernance(
-                                                            call.headers()))));
+                            call.execute(
+                                    new ObjectCommand.DeleteObject(
+                                            backend.commandId(),
+                                            bucket,
+                                            key,
+                                            Parameters.deleteCondition(object.childText("ETag")),
+                                            backend.nowMs().getAsLong(),
+                                            named,
+                                            LockParser.bypassesGovernance(call.headers()))));
             return new Outcome(key, version, null, accepted);
         } catch (RuntimeException e) {
             S3Exception error = S3ErrorMapper.toS3Exception(e);

@@ -66,16 +66,14 @@ public final class PutObject implements OperationHandler {
                         body);
         ObjectReply.ObjectWritten written =
                 S3ErrorMapper.written(
-                        backend.metadata()
-                                .execute(
-                                        new ObjectCommand.CommitObject(
-                                                backend.commandId(),
-                                                bucket,
-                                                call.key(),
-                                                extras.addTo(version)
-                                                        .withEncryption(key.encryption()),
-                                                condition,
-                                                method(call))));
+                        call.execute(
+                                new ObjectCommand.CommitObject(
+                                        backend.commandId(),
+                                        bucket,
+                                        call.key(),
+                                        extras.addTo(version).withEncryption(key.encryption()),
+                                        condition,
+                                        method(call))));
         Map<String, String> headers = checksumHeaders(digests.checksums());
         headers.put("ETag", "\"" + written.etag() + "\"");
         headers.putAll(key.responseHeaders());

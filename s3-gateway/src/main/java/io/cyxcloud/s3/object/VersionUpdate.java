@@ -35,7 +35,7 @@ public final class VersionUpdate {
     public static @Nullable VersionName run(S3Call call, Attempt attempt) throws IOException {
         for (int i = 0; i < ATTEMPTS_MAX; i++) {
             ObjectCommand.ForVersion command = attempt.prepare(ObjectReads.lookup(call).row());
-            ObjectReply reply = call.backend().metadata().execute(command);
+            ObjectReply reply = call.execute(command);
             if (!(reply instanceof ObjectRejected rejected && isOutdated(rejected.reason()))) {
                 return S3ErrorMapper.accepted(reply).name();
             }

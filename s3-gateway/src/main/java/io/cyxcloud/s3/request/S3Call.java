@@ -1,11 +1,14 @@
 package io.cyxcloud.s3.request;
 
 import io.cyxcloud.events.object.Acl;
+import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectTemplate;
 import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.StoredSize;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.s3.auth.AuthorizedBucket;
@@ -91,6 +94,15 @@ public record S3Call(
             case Authentication.Signed signed -> signed.credential();
             case Authentication.Anonymous _ -> throw S3Error.ACCESS_DENIED.failure();
         };
+    }
+
+    /** Executes a command on the request's bucket, with this request as its origin. Thread-safe. */
+    public ObjectReply execute(ObjectCommand.ForKey command) {
+        String principal = isAnonymous() ? RequestOrigin.ANONYMOUS : caller().arn();
+        var origin =
+                new RequestOrigin(
+                        bucketName(), principal, authorizer.peer().address(), context.requestId());
+        return backend.metadata().execute(command.withOrigin(origin));
     }
 
     public boolean isAnonymous() {

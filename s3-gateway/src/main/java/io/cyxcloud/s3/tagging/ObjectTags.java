@@ -49,15 +49,14 @@ public final class ObjectTags implements OperationHandler {
                 status,
                 VersionParameter.header(
                         S3ErrorMapper.accepted(
-                                        backend.metadata()
-                                                .execute(
-                                                        new ObjectCommand.TagObject(
-                                                                backend.commandId(),
-                                                                call.bucket(),
-                                                                call.key(),
-                                                                version,
-                                                                tags,
-                                                                backend.nowMs().getAsLong())))
+                                        call.execute(
+                                                new ObjectCommand.TagObject(
+                                                        backend.commandId(),
+                                                        call.bucket(),
+                                                        call.key(),
+                                                        version,
+                                                        tags,
+                                                        backend.nowMs().getAsLong())))
                                 .name()));
     }
 }

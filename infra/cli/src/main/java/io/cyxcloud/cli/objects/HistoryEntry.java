@@ -68,7 +68,7 @@ record HistoryEntry(
         return switch (event) {
             case ObjectCommitted committed -> streams(committed.version().body());
             case DataRelocated moved -> streams(moved.body());
-            case PartCommitted(_, _, _, var part) -> streams(new Streamed(part.streams()));
+            case PartCommitted(_, _, _, var part, _) -> streams(new Streamed(part.streams()));
             default -> List.of();
         };
     }

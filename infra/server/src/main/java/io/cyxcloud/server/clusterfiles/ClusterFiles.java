@@ -19,6 +19,7 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
@@ -72,6 +73,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterFiles implements BackupStore, AutoCloseable {
     private static final int NAME_BYTES_MAX = 1_024;
     private static final String REQUESTER = "backup";
+    private static final RequestOrigin ORIGIN = RequestOrigin.system(REQUESTER, SystemBucket.NAME);
 
     private final Metadata metadata;
     private final ClusterView cluster;
@@ -397,7 +399,8 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
                         Map.of(),
                         new ObjectBody.Streamed(List.of(stream)));
         return metadata.execute(
-                new CommitObject(commandId(), SystemBucket.ID, name, version, condition));
+                new CommitObject(commandId(), SystemBucket.ID, name, version, condition)
+                        .withOrigin(ORIGIN));
     }
 
     /** Has the stream's shards deleted, unless it was committed. If this fails, its lease ends. */
@@ -410,7 +413,13 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
         ObjectReply reply =
                 metadata.execute(
                         new EraseObject(
-                                commandId(), SystemBucket.ID, name, version, REQUESTER, false));
+                                commandId(),
+                                SystemBucket.ID,
+                                name,
+                                version,
+                                REQUESTER,
+                                false,
+                                ORIGIN));
         if (reply instanceof ObjectRejected rejected
                 && rejected.reason() != Rejection.NO_SUCH_KEY
                 && rejected.reason() != Rejection.NO_SUCH_VERSION) {

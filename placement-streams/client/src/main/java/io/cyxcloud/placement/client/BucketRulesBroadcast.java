@@ -55,7 +55,10 @@ final class BucketRulesBroadcast {
                                     newId(),
                                     row.bucket(),
                                     row.rules(),
-                                    lifecycle == null ? null : LifecycleDocument.read(lifecycle),
+                                    lifecycle == null
+                                            ? null
+                                            : LifecycleDocument.read(lifecycle)
+                                                    .withBucketName(row.name()),
                                     notifications == null
                                             ? null
                                             : NotificationDocument.read(notifications)),

@@ -1,26 +1,8 @@
 package io.cyxcloud.placement.client;
 
 import io.cyxcloud.events.bucket.BucketCommand.CancelBucketDeletion;
-import io.cyxcloud.events.object.ObjectCommand.AbortUpload;
-import io.cyxcloud.events.object.ObjectCommand.CommitObject;
-import io.cyxcloud.events.object.ObjectCommand.CommitPart;
-import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
-import io.cyxcloud.events.object.ObjectCommand.DeleteAnnotation;
-import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
-import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
-import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
-import io.cyxcloud.events.object.ObjectCommand.PutAnnotation;
-import io.cyxcloud.events.object.ObjectCommand.RelocateData;
-import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
-import io.cyxcloud.events.object.ObjectCommand.SetObjectAcl;
-import io.cyxcloud.events.object.ObjectCommand.SetObjectLegalHold;
-import io.cyxcloud.events.object.ObjectCommand.SetObjectRetention;
-import io.cyxcloud.events.object.ObjectCommand.StartUpload;
-import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectCommand.UnfenceBucket;
-import io.cyxcloud.events.object.ObjectCommand.UpdateEncryption;
 import io.cyxcloud.events.query.MetadataQuery.FindObject;
 import io.cyxcloud.events.query.MetadataResponse.ObjectResponse;
 import io.cyxcloud.events.query.ObjectReply;
@@ -29,7 +11,6 @@ import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.BucketState.BucketActive;
 import io.cyxcloud.events.state.BucketState.BucketDeleting;
-import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.placement.client.routing.CommandExecutor;
@@ -86,7 +67,7 @@ final class FenceAwareWrites {
                 return new ObjectRejected(Rejection.NO_SUCH_BUCKET, "the bucket was deleted");
             }
             if (!current.get().bucket().equals(command.bucket())) {
-                command = withBucket(command, current.get().bucket());
+                command = command.withBucket(current.get().bucket());
             } else if (fence != null) {
                 resolveFence(current.get(), fence, partition, deadline);
             }
@@ -118,114 +99,5 @@ final class FenceAwareWrites {
 
     private static CommandId newId() {
         return new CommandId(UUID.randomUUID());
-    }
-
-    /** Returns a copy of the command that targets another bucket. */
-    static ForKey withBucket(ForKey command, BucketId to) {
-        return switch (command) {
-            case CommitObject c ->
-                    new CommitObject(
-                            c.commandId(),
-                            to,
-                            c.key(),
-                            c.version(),
-                            c.condition(),
-                            c.method(),
-                            c.restoredFromMs(),
-                            c.annotations());
-            case DeleteObject c ->
-                    new DeleteObject(
-                            c.commandId(),
-                            to,
-                            c.key(),
-                            c.condition(),
-                            c.atMs(),
-                            c.version(),
-                            c.bypassGovernance());
-            case EraseObject c ->
-                    new EraseObject(
-                            c.commandId(),
-                            to,
-                            c.key(),
-                            c.version(),
-                            c.requestedBy(),
-                            c.bypassGovernance());
-            case PutAnnotation c ->
-                    new PutAnnotation(
-                            c.commandId(),
-                            to,
-                            c.key(),
-                            c.version(),
-                            c.expectedVersion(),
-                            c.annotation(),
-                            c.encryption(),
-                            c.bypassGovernance());
-            case DeleteAnnotation c ->
-                    new DeleteAnnotation(
-                            c.commandId(),
-                            to,
-                            c.key(),
-                            c.version(),
-                            c.expectedVersion(),
-                            c.name(),
-                            c.bypassGovernance(),
-                            c.atMs());
-            case TagObject c ->
-                    new TagObject(c.commandId(), to, c.key(), c.version(), c.tags(), c.atMs());
-            case SetObjectRetention c ->
-                    new SetObjectRetention(
-                            c.commandId(),
-                            to,
-                            c.key(),
-                            c.version(),
-                            c.retention(),
-                            c.bypassGovernance(),
-                            c.atMs());
-            case SetObjectLegalHold c ->
-                    new SetObjectLegalHold(
-                            c.commandId(), to, c.key(), c.version(), c.legalHold(), c.atMs());
-            case SetObjectAcl c ->
-                    new SetObjectAcl(
-                            c.commandId(),
-                            to,
-                            c.key(),
-                            c.version(),
-                            c.expectedVersion(),
-                            c.acl(),
-                            c.atMs());
-            case RelocateData _ ->
-                    throw new IllegalStateException("a fence does not reject relocations");
-            case RewrapKeys c ->
-                    new RewrapKeys(
-                            c.commandId(), to, c.key(), c.version(), c.keys(), c.encryption());
-            case UpdateEncryption c ->
-                    new UpdateEncryption(
-                            c.commandId(),
-                            to,
-                            c.key(),
-                            c.version(),
-                            c.expectedVersion(),
-                            c.encryption(),
-                            c.keys(),
-                            c.atMs());
-            case StartUpload c ->
-                    new StartUpload(c.commandId(), to, c.key(), c.upload(), c.template(), c.atMs());
-            case CommitPart c ->
-                    new CommitPart(c.commandId(), to, c.key(), c.upload(), c.part(), c.copied());
-            case CompleteUpload c ->
-                    new CompleteUpload(
-                            c.commandId(),
-                            to,
-                            c.key(),
-                            c.upload(),
-                            c.version(),
-                            c.parts(),
-                            c.condition(),
-                            c.atMs(),
-                            c.checksum());
-            case AbortUpload c -> new AbortUpload(c.commandId(), to, c.key(), c.upload(), c.atMs());
-            case ExpireVersion c -> new ExpireVersion(c.commandId(), to, c.key(), c.version());
-            case ExpireUpload c -> new ExpireUpload(c.commandId(), to, c.key(), c.upload());
-        };
     }
 }

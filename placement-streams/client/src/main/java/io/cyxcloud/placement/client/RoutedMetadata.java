@@ -115,6 +115,9 @@ public final class RoutedMetadata implements Metadata {
     private final RetryingQueryClient client;
     private final CommandExecutor commands;
     private final BucketDirectory buckets;
+    private final BucketNames names =
+            new BucketNames(
+                    () -> bucketPages(new FindBuckets("", "", null, FindBuckets.COUNT_MAX)));
     private final FenceAwareWrites writes;
     private final BucketDeletion deletion;
     private final BucketRulesBroadcast rulesBroadcast;
@@ -452,7 +455,8 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public List<ObjectReply> rewrap(List<RewrapKeys> rewraps) {
-        return new RelocationClient(client, commands, deadline).execute(rewraps);
+        return new RelocationClient(client, commands, deadline)
+                .execute(names.attribute(rewraps, _ -> "key-rotation"));
     }
 
     @Override
@@ -470,7 +474,14 @@ public final class RoutedMetadata implements Metadata {
     @Override
     public List<ObjectReply> relocate(List<RelocateData> relocations) {
         List<ObjectReply> replies =
-                new RelocationClient(client, commands, deadline).execute(relocations);
+                new RelocationClient(client, commands, deadline)
+                        .execute(
+                                names.attribute(
+                                        relocations,
+                                        move ->
+                                                move.storageClass() == null
+                                                        ? "packing"
+                                                        : "lifecycle"));
         for (ObjectReply reply : replies) {
             if (reply instanceof ObjectRejected rejected) {
                 clock.advanceTo(rejected.logMs());

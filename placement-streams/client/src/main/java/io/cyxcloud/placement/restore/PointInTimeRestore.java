@@ -17,6 +17,7 @@ import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.Metadata;
@@ -89,6 +90,7 @@ public final class PointInTimeRestore {
     private final long timeMs;
     private final long untilMs;
     private final Supplier<UUID> ids;
+    private RequestOrigin origin;
 
     /**
      * Prepares a restore.
@@ -117,6 +119,13 @@ public final class PointInTimeRestore {
         // A version that was current at timeMs cannot have been released before timeMs.
         this.untilMs = timeMs + retained.horizonMs();
         this.ids = ids;
+        this.origin = RequestOrigin.system("restore", bucket.name());
+    }
+
+    /** Attributes the changes to a request. Call it before {@link #run}. */
+    public PointInTimeRestore requestedBy(RequestOrigin request) {
+        origin = request;
+        return this;
     }
 
     /**
@@ -264,7 +273,7 @@ public final class PointInTimeRestore {
     }
 
     private Step apply(KeyChange change, ObjectCommand.ForKey command) {
-        ObjectReply reply = metadata.execute(command);
+        ObjectReply reply = metadata.execute(command.withOrigin(origin));
         if (!(reply instanceof ObjectRejected rejected)) {
             return new Step(change, Outcome.MADE, "");
         }

@@ -10,6 +10,7 @@ import io.cyxcloud.events.state.UploadRow;
 import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.lifecycle.core.Expirations;
 import io.cyxcloud.placement.lifecycle.core.LifecyclePrefixes;
@@ -175,7 +176,7 @@ public final class LifecycleScan {
         String key = ObjectKeys.uploadKey(rowKey);
         UploadRow upload = ObjectTables.UPLOAD.decode(row);
         if (Expirations.isUploadDue(lifecycle, key, upload.startedMs(), nowMs)) {
-            due.add(new ExpireUpload(newId(), bucket, key, upload.upload()));
+            due.add(new ExpireUpload(newId(), bucket, key, upload.upload(), origin()));
         }
     }
 
@@ -222,7 +223,11 @@ public final class LifecycleScan {
     }
 
     private ExpireVersion expire(String key, @Nullable VersionName version) {
-        return new ExpireVersion(newId(), bucket, key, version);
+        return new ExpireVersion(newId(), bucket, key, version, origin());
+    }
+
+    private RequestOrigin origin() {
+        return RequestOrigin.system("lifecycle", lifecycle.bucketName());
     }
 
     private static CommandId newId() {

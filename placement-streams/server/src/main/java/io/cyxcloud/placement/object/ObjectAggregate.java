@@ -20,6 +20,7 @@ import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.clock.core.SenderTime;
@@ -59,6 +60,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     /** A command with the state that it was decided on, and the events derived from it. */
     private record Decided(
             ObjectCommand command,
+            RequestOrigin origin,
             InputRecord at,
             PartitionClock clock,
             ObjectState before,
@@ -141,7 +143,9 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
                         new StreamReferences.CommandPosition(
                                 at.partition(), at.offset(), clock.timeMs()));
         ObjectState after = ObjectFold.apply(before, events);
-        Decided decided = new Decided(command, at, clock, before, events, streamEvents);
+        RequestOrigin origin =
+                sent instanceof ForKey forKey ? forKey.origin() : RequestOrigin.UNKNOWN;
+        Decided decided = new Decided(command, origin, at, clock, before, events, streamEvents);
         return new Change<>(
                 sent.commandId(),
                 decision.reply(),
@@ -189,7 +193,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     /** Trims and watermarks come last, so that chunk partitions first see the events they cover. */
     private List<Output> outputs(Decided decided) {
         List<Output> outputs = new ArrayList<>(streamEvents(decided.streamEvents(), decided.at()));
-        outputs.addAll(EVENTS.events(withoutInlineBytes(decided.events()), decided.at()));
+        outputs.addAll(EVENTS.events(asLogged(decided), decided.at()));
         if (decided.command() instanceof ForKey command) {
             outputs.addAll(notifications(command, decided));
         }
@@ -213,26 +217,30 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         return command instanceof TrimHistory || command instanceof AdvancePurge;
     }
 
-    /** The log has inline bytes once, in the command that the event names. */
-    private static List<ObjectEvent> withoutInlineBytes(List<ObjectEvent> events) {
-        List<ObjectEvent> stripped = new ArrayList<>(events.size());
-        for (ObjectEvent event : events) {
-            stripped.add(
-                    event instanceof ObjectCommitted e
-                                    && e.version().body() instanceof Inline inline
-                            ? new ObjectCommitted(
-                                    e.commandId(),
-                                    e.bucket(),
-                                    e.key(),
-                                    e.version().withBody(inline.withoutCiphertext()),
-                                    e.fromUpload(),
-                                    e.sequence(),
-                                    e.nullVersion())
-                            : event instanceof AnnotationsChanged changed
-                                    ? changed.withoutInlineBytes()
-                                    : event);
+    private static List<ObjectEvent> asLogged(Decided decided) {
+        List<ObjectEvent> logged = new ArrayList<>(decided.events().size());
+        for (ObjectEvent event : decided.events()) {
+            logged.add(
+                    event instanceof ObjectEvent.OfKey ofKey
+                            ? withoutInlineBytes(ofKey).withOrigin(decided.origin())
+                            : event);
         }
-        return stripped;
+        return logged;
+    }
+
+    /** The log has inline bytes once, in the command that the event names. */
+    private static ObjectEvent.OfKey withoutInlineBytes(ObjectEvent.OfKey event) {
+        if (event instanceof ObjectCommitted e && e.version().body() instanceof Inline inline) {
+            return new ObjectCommitted(
+                    e.commandId(),
+                    e.bucket(),
+                    e.key(),
+                    e.version().withBody(inline.withoutCiphertext()),
+                    e.fromUpload(),
+                    e.sequence(),
+                    e.nullVersion());
+        }
+        return event instanceof AnnotationsChanged changed ? changed.withoutInlineBytes() : event;
     }
 
     private static List<Output> streamEvents(List<StreamEvent> events, InputRecord at) {
@@ -255,7 +263,9 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         List<ObjectNotification> notifications =
                 NotificationDeriver.derive(
                         decided.before(),
-                        command,
+                        command.origin().equals(decided.origin())
+                                ? command
+                                : command.withOrigin(decided.origin()),
                         decided.events(),
                         at.offset(),
                         decided.clock().timeMs());

@@ -52,6 +52,7 @@ import io.cyxcloud.placement.query.EndOffsetSource;
 import io.cyxcloud.placement.query.QueryService;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.topology.ServedPartitions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -130,6 +131,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                         partition ->
                                 CompletableFuture.completedFuture(
                                         apply(partition, new IdleTick(command()))));
+        var _ = served.openBuckets(0, new Rows(new MapStore())); // for the names of buckets
         metadata = new RoutedMetadata(queries, this, Duration.ofMinutes(1));
         erasures = new ErasureClient(queries, Duration.ofMinutes(1));
         bucket = Given.BUCKET;
@@ -339,6 +341,9 @@ final class PackFixture implements CommandLog, EndOffsetSource {
 
     @Override
     public CompletableFuture<Long> endOffset(Topic<?> topic, int partition) {
+        if (topic.equals(Topics.BUCKET_COMMANDS)) {
+            return CompletableFuture.completedFuture(0L);
+        }
         return CompletableFuture.completedFuture(0L); // Commands are applied on append.
     }
 

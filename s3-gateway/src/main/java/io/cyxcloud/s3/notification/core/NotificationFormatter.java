@@ -6,6 +6,7 @@ import io.cyxcloud.events.notification.EventType;
 import io.cyxcloud.events.notification.NotificationRule;
 import io.cyxcloud.events.notification.NotifiedAnnotation;
 import io.cyxcloud.events.notification.ObjectNotification;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.s3.protocol.core.UriCodec;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
@@ -55,6 +56,10 @@ public final class NotificationFormatter {
                 .put("awsRegion", region)
                 .put("eventTime", IsoTime.format(notification.atMs()))
                 .put("eventName", notification.event().text());
+        RequestOrigin origin = notification.origin();
+        event.putObject("userIdentity").put("principalId", origin.principal());
+        event.putObject("requestParameters").put("sourceIPAddress", origin.sourceAddress());
+        event.putObject("responseElements").put("x-amz-request-id", origin.requestId());
         ObjectNode s3 = event.putObject("s3");
         s3.put("s3SchemaVersion", SCHEMA_VERSION).put("configurationId", notification.rule());
         ObjectNode bucket = s3.putObject("bucket");

@@ -7,6 +7,7 @@ import io.cyxcloud.events.notification.EventType;
 import io.cyxcloud.events.notification.NotificationRule;
 import io.cyxcloud.events.notification.NotifiedAnnotation;
 import io.cyxcloud.events.notification.ObjectNotification;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -168,7 +169,8 @@ class NotificationParserTest {
                         null,
                         null,
                         null,
-                        new NotifiedAnnotation("n", 5, "e"));
+                        new NotifiedAnnotation("n", 5, "e"),
+                        RequestOrigin.UNKNOWN);
         assertThat(NotificationFormatter.message(notification, "us-east-1"))
                 .contains("\"eventName\":\"ObjectAnnotation:Put\"")
                 .contains("\"objectAnnotation\":[{\"name\":\"n\",\"size\":5,\"eTag\":\"e\"}]");
@@ -188,13 +190,20 @@ class NotificationParserTest {
                         5L,
                         "e",
                         0x1F00,
-                        1_000);
+                        1_000,
+                        null,
+                        null,
+                        null,
+                        null,
+                        new RequestOrigin("b", "alice", "192.0.2.1", "17"));
         assertThat(NotificationFormatter.message(notification, "us-east-1"))
                 .isEqualTo(
                         """
                         {"Records":[{"eventVersion":"2.1","eventSource":"aws:s3",\
                         "awsRegion":"us-east-1","eventTime":"1970-01-01T00:00:01.000Z",\
-                        "eventName":"ObjectCreated:Put","s3":{"s3SchemaVersion":"1.0",\
+                        "eventName":"ObjectCreated:Put","userIdentity":{"principalId":"alice"},\
+                        "requestParameters":{"sourceIPAddress":"192.0.2.1"},\
+                        "responseElements":{"x-amz-request-id":"17"},"s3":{"s3SchemaVersion":"1.0",\
                         "configurationId":"1","bucket":{"name":"b","arn":"arn:aws:s3:::b",\
                         "ownerIdentity":{"principalId":"me"}},"object":{\
                         "key":"a+b/%C3%A4%2B.txt","size":5,"eTag":"e","versionId":"null",\

@@ -73,7 +73,7 @@ final class BucketStorageFold {
                     sizes.put(known, 0);
                 }
             }
-            case PartCommitted(var bucket, _, var upload, var part) -> {
+            case PartCommitted(var bucket, _, var upload, var part, _) -> {
                 byte[] max = row(PART_NUMBER_MAX, bytes(upload), 0);
                 sizes.put(max, Math.max(sizes.get(max), part.number()));
                 setSize(bucket, row(PART, bytes(upload), part.number()), part.sizeBytes(), atMs);

@@ -1,5 +1,6 @@
 package io.cyxcloud.server.admin.api;
 
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.auth.core.Session;
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
@@ -57,6 +58,15 @@ public record Caller(
             return session.role() + "/" + session.name();
         }
         return credential.userName().isEmpty() ? credential.displayName() : credential.userName();
+    }
+
+    /** Returns the origin for the object commands that this request sends. */
+    public RequestOrigin requestOrigin(String bucketName) {
+        return new RequestOrigin(
+                bucketName,
+                origin == Origin.CERTIFICATE ? name() : credential.arn(),
+                peer.address(),
+                requestId);
     }
 
     /** Returns whether the caller's policies allow an action, such as {@code admin:GetStatus}. */

@@ -89,7 +89,7 @@ public final class NotificationDeriver {
                 notifications.addAll(
                         ofUpload(
                                 before,
-                                command.key(),
+                                command,
                                 ofUpload,
                                 offset * SEQUENCERS_PER_OFFSET + i,
                                 timeMs));
@@ -102,7 +102,7 @@ public final class NotificationDeriver {
                 if (rule.covers(change.type(), command.key())) {
                     long sequencer = offset * SEQUENCERS_PER_OFFSET + i;
                     notifications.add(
-                            notification(before, rule, command.key(), change, sequencer, timeMs));
+                            notification(before, rule, command, change, sequencer, timeMs));
                 }
             }
         }
@@ -112,7 +112,7 @@ public final class NotificationDeriver {
     private static ObjectNotification notification(
             ObjectState state,
             NotificationRule rule,
-            String key,
+            ForKey command,
             VersionChange change,
             long sequencer,
             long timeMs) {
@@ -124,7 +124,7 @@ public final class NotificationDeriver {
                 change.type(),
                 state.notifications().bucket(),
                 state.notifications().owner(),
-                key,
+                command.key(),
                 version == null ? null : version.text(),
                 written == null ? null : written.sizeBytes(),
                 written == null ? null : written.etag(),
@@ -135,11 +135,13 @@ public final class NotificationDeriver {
                 written != null && change.type() == EventType.LIFECYCLE_TRANSITION
                         ? written.storageClass()
                         : null,
-                change.annotation());
+                change.annotation(),
+                command.origin());
     }
 
     private static List<ObjectNotification> ofUpload(
-            ObjectState before, String key, UploadChange change, long sequencer, long timeMs) {
+            ObjectState before, ForKey command, UploadChange change, long sequencer, long timeMs) {
+        String key = command.key();
         VersionName version = before.upload() == null ? null : before.upload().name();
         UploadPart part = change.part();
         return before.notifications().rules().stream()
@@ -159,7 +161,9 @@ public final class NotificationDeriver {
                                 timeMs,
                                 change.upload(),
                                 part == null ? null : part.number(),
-                                null))
+                                null,
+                                null,
+                                command.origin()))
                 .toList();
     }
 
