@@ -9,6 +9,7 @@ import io.vertx.core.net.ServerSSLOptions;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,13 +19,15 @@ import org.slf4j.LoggerFactory;
  * Existing connections are unaffected. An unusable replacement is logged once, and the current
  * certificate stays in use. Polled by one thread at a time.
  */
-final class EndpointTls {
+public final class EndpointTls {
     private static final Logger LOG = LoggerFactory.getLogger(EndpointTls.class);
     private static final Set<String> PROTOCOLS = Set.of("TLSv1.2", "TLSv1.3");
     private static final List<String> APPLICATION_PROTOCOLS = List.of("h2", "http/1.1");
+    private static final long POLL_MS = 2_000;
 
     private final Vertx vertx;
     private final GatewayConfig.Tls files;
+    private final boolean http2;
     private volatile EndpointCertificate current;
     private String lastLoggedError = "";
 
@@ -33,22 +36,43 @@ final class EndpointTls {
      *
      * @throws IOException see {@link EndpointCertificate#read}
      */
-    EndpointTls(Vertx vertx, GatewayConfig.Tls files) throws IOException {
+    public EndpointTls(Vertx vertx, GatewayConfig.Tls files, boolean http2) throws IOException {
+        this.http2 = http2;
         this.vertx = vertx;
         this.files = files;
         this.current = EndpointCertificate.read(vertx, files);
     }
 
     /** Enables TLS in the options of a server that has not started yet. */
-    void addTo(HttpServerOptions options) {
+    public void addTo(HttpServerOptions options) {
         options.setSsl(true)
-                .setUseAlpn(true)
+                .setUseAlpn(http2)
                 .setIdleTimeout(ServerLimits.SILENCE_SECONDS_MAX)
                 .setEnabledSecureTransportProtocols(PROTOCOLS)
                 .setKeyCertOptions(current.options());
         if (OpenSSLEngineOptions.isAvailable()) {
             options.setSslEngineOptions(new OpenSSLEngineOptions());
         }
+    }
+
+    /** Passes each renewed certificate to the servers, until Vert.x is closed. */
+    public void watch(Consumer<ServerSSLOptions> servers) {
+        AtomicBoolean polling = new AtomicBoolean();
+        var _ =
+                vertx.setPeriodic(
+                        POLL_MS,
+                        _ -> {
+                            // skip this poll if the previous one hangs in the file system
+                            if (polling.compareAndSet(false, true)) {
+                                var _ =
+                                        vertx.executeBlocking(
+                                                        () -> {
+                                                            poll(servers);
+                                                            return null;
+                                                        })
+                                                .onComplete(_ -> polling.set(false));
+                            }
+                        });
     }
 
     /** Reloads the certificate if its files have changed. Blocks on file I/O. */
@@ -72,7 +96,7 @@ final class EndpointTls {
         ServerSSLOptions options = new ServerSSLOptions();
         options.setEnabledSecureTransportProtocols(PROTOCOLS);
         options.setKeyCertOptions(renewed);
-        options.setUseAlpn(true);
+        options.setUseAlpn(http2);
         options.setApplicationLayerProtocols(APPLICATION_PROTOCOLS);
         servers.accept(options);
         LOG.info("reloaded the TLS certificate from {}", files.certificate());

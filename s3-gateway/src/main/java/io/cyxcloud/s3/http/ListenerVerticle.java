@@ -1,8 +1,10 @@
 package io.cyxcloud.s3.http;
 
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
+import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.proxy.ReportedClients;
 import io.cyxcloud.s3.proxy.TrustedProxies;
 import io.cyxcloud.s3.request.RequestListener;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
@@ -19,6 +21,7 @@ import io.vertx.core.net.SocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -33,6 +36,7 @@ final class ListenerVerticle extends VerticleBase {
             S3Dispatcher dispatcher,
             ProbeHandler probes,
             TrustedProxies proxies,
+            ReportedClients consoles,
             ServerLimits limits,
             ResponseIds ids,
             AdmissionControl admission,
@@ -138,6 +142,16 @@ final class ListenerVerticle extends VerticleBase {
                                     _ -> onHandled(connection, shared.limits().idleTimeoutMs()));
             return;
         }
+        if (request.headers().contains(ReportedClients.HEADER)
+                && reportedClient(request).isEmpty()) {
+            reject(
+                    request,
+                    S3Error.ACCESS_DENIED.failure(
+                            "The "
+                                    + ReportedClients.HEADER
+                                    + " header is not authentic. A console needs the same root credentials as the gateway."));
+            return;
+        }
         AdmissionControl.Permit permit =
                 shared.admission().tryEnqueue(VertxRequestBody.unreadBytesMax(request));
         if (permit == null) {
@@ -145,6 +159,13 @@ final class ListenerVerticle extends VerticleBase {
         } else {
             handle(request, permit, exchange -> exchange.run(shared.dispatcher()));
         }
+    }
+
+    private Optional<Peer> reportedClient(HttpServerRequest request) {
+        String value = request.getHeader(ReportedClients.HEADER);
+        return value == null
+                ? Optional.empty()
+                : shared.consoles().verify(value, request.getHeader("Authorization"));
     }
 
     private void onInvalid(HttpServerRequest request) {
@@ -179,7 +200,8 @@ final class ListenerVerticle extends VerticleBase {
         HttpExchange exchange =
                 new HttpExchange(
                         request,
-                        Peers.of(request, shared.proxies()),
+                        reportedClient(request)
+                                .orElseGet(() -> Peers.of(request, shared.proxies())),
                         body,
                         shared.limits(),
                         permit,

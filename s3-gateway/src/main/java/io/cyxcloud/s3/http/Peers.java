@@ -7,10 +7,11 @@ import io.vertx.core.net.SocketAddress;
 import javax.net.ssl.SSLSession;
 
 /** Identifies the client of an HTTP request. */
-final class Peers {
+public final class Peers {
     private Peers() {}
 
-    static Peer of(HttpServerRequest request, TrustedProxies proxies) {
+    /** Returns the peer of the connection, or the client that a trusted proxy reports. */
+    public static Peer of(HttpServerRequest request, TrustedProxies proxies) {
         return proxies.client(
                 new Peer(address(request), request.isSSL(), tlsVersion(request)),
                 request.headers()::getAll);

@@ -22,9 +22,12 @@ final class ProbeHandler {
 
     private final Addressing addressing;
     private final String console;
+    private final String scheme;
     private final Map<String, Check> checks;
 
-    ProbeHandler(Probes probes, Addressing addressing) {
+    /** Creates a handler. A console on the same host uses TLS if the gateway does. */
+    ProbeHandler(Probes probes, Addressing addressing, boolean tls) {
+        this.scheme = tls ? "https://" : "http://";
         this.addressing = addressing;
         this.console = probes.console();
         Check alive = new Check(probes.isAlive(), "alive");
@@ -75,9 +78,7 @@ final class ProbeHandler {
         Check check = checks.get(request.path());
         if (check == null) {
             String location =
-                    console.contains("/")
-                            ? console
-                            : "http://" + host(request) + ":" + console + "/";
+                    console.contains("/") ? console : scheme + host(request) + ":" + console + "/";
             return request.response().setStatusCode(307).putHeader("Location", location).end();
         }
         return Future.fromCompletionStage(check.probe().passes(), context)

@@ -2,6 +2,7 @@ package io.cyxcloud.s3.http;
 
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
+import io.cyxcloud.s3.proxy.ReportedClients;
 import io.cyxcloud.s3.request.RequestListener;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Vertx;
@@ -14,7 +15,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +24,6 @@ public final class S3Server implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(S3Server.class);
 
     private static final int EVENT_LOOPS_MAX = 8;
-    private static final long TLS_POLL_MS = 2_000;
 
     private final Vertx vertx;
     private final ServerLimits limits;
@@ -70,8 +69,9 @@ public final class S3Server implements AutoCloseable {
         ListenerVerticle.Shared shared =
                 new ListenerVerticle.Shared(
                         dispatcher,
-                        new ProbeHandler(probes, config.addressing()),
+                        new ProbeHandler(probes, config.addressing(), tls != null),
                         config.proxies(),
+                        new ReportedClients(config.root().secretKey()),
                         limits,
                         new ResponseIds(),
                         admission,
@@ -109,7 +109,7 @@ public final class S3Server implements AutoCloseable {
             throw new IllegalStateException("interrupted while starting", e);
         }
         if (endpoint != null) {
-            server.watchCertificate(endpoint);
+            endpoint.watch(renewed -> listeners.forEach(l -> l.renew(renewed)));
         }
         LOG.info("S3 on {}://{}:{}", tls == null ? "http" : "https", host, server.port());
         return server;
@@ -117,31 +117,12 @@ public final class S3Server implements AutoCloseable {
 
     private EndpointTls tls(GatewayConfig.Tls files) {
         try {
-            return new EndpointTls(vertx, files);
+            return new EndpointTls(vertx, files, true);
         } catch (IOException e) {
             close();
             throw new UncheckedIOException(
                     "cannot set up TLS for the S3 endpoint: " + e.getMessage(), e);
         }
-    }
-
-    /** Polls the certificate files until the server is closed. */
-    private void watchCertificate(EndpointTls endpoint) {
-        AtomicBoolean polling = new AtomicBoolean();
-        vertx.setPeriodic(
-                TLS_POLL_MS,
-                _ -> {
-                    if (polling.compareAndSet(false, true)) {
-                        // skip this poll if the previous one hangs in the file system
-                        vertx.executeBlocking(
-                                        () -> {
-                                            endpoint.poll(
-                                                    tls -> listeners.forEach(l -> l.renew(tls)));
-                                            return null;
-                                        })
-                                .onComplete(_ -> polling.set(false));
-                    }
-                });
     }
 
     public int port() {

@@ -31,7 +31,7 @@ class EndpointTlsTest {
         PemPair first = new TestAuthority(directory).issueEndpoint("EC");
         PemPair second = new TestAuthority(directory).issueEndpoint("RSA");
         GatewayConfig.Tls files = first.write(directory, GatewayConfig.Tls::new);
-        EndpointTls tls = new EndpointTls(vertx, files);
+        EndpointTls tls = new EndpointTls(vertx, files, true);
         List<ServerSSLOptions> applied = new ArrayList<>();
         tls.poll(applied::add);
         assertThat(applied).as("nothing changed").isEmpty();
@@ -68,7 +68,7 @@ class EndpointTlsTest {
     }
 
     private void assertRejected(GatewayConfig.Tls files, String message) {
-        assertThatThrownBy(() -> new EndpointTls(vertx, files))
+        assertThatThrownBy(() -> new EndpointTls(vertx, files, true))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(message);
     }

@@ -143,6 +143,7 @@ final class DevPlan {
         ConfigLoader config = roles.role(kind, kind.command());
         if (kind == RoleKind.CONSOLE) {
             config.set("console.host", HOST, ORIGIN)
+                    .set("gateway.port", String.valueOf(ports.gateway()), ORIGIN)
                     .set("console.port", String.valueOf(ports.console()), ORIGIN);
         } else if (kind == RoleKind.PROJECTION) {
             config.setIfAbsent("projection.jdbcUrl", DevDatabase.jdbcUrl(ports.database()));

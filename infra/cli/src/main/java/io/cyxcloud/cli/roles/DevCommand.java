@@ -149,7 +149,7 @@ public final class DevCommand implements Callable<Integer> {
             print("  endpoint    " + scheme + "://127.0.0.1:" + port);
         }
         if (dev.console()) {
-            print("  console     http://127.0.0.1:" + cluster.ports().console());
+            print("  console     " + scheme + "://127.0.0.1:" + cluster.ports().console());
         }
         if (dev.projection()) {
             print("  tables      " + cluster.tables());

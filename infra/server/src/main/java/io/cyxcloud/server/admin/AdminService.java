@@ -15,6 +15,7 @@ import io.cyxcloud.server.admin.identity.IdentityRoutes;
 import io.cyxcloud.server.admin.job.Jobs;
 import io.cyxcloud.server.admin.keys.KeyRoutes;
 import io.cyxcloud.server.admin.notification.NotificationApi;
+import io.cyxcloud.server.admin.share.ShareRoutes;
 import io.cyxcloud.server.config.CyxConfig;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -53,6 +54,7 @@ public final class AdminService {
                         IdentityRoutes.of(cluster),
                         BucketRoutes.of(cluster),
                         HistoryRoutes.of(cluster),
+                        ShareRoutes.of(cluster),
                         KeyRoutes.of(cluster),
                         EventRoutes.of(cluster),
                         NotificationApi.routes(cluster),

@@ -449,11 +449,20 @@ public record CyxConfig(
 
     /** Settings of the web console. The key pair in {@code gateway.credentials} has full access. */
     public record Console(
-            @Doc("address to listen on (plain HTTP)") @Default("127.0.0.1") String host,
+            @Doc("address to listen on; with TLS if gateway.tlsCertificate is set")
+                    @Default("127.0.0.1")
+                    String host,
             @Doc("port to listen on; dev chooses a free port if this one is in use")
                     @Default("9001")
                     @Range(min = 0, max = 65_535)
-                    int port) {}
+                    int port,
+            @Doc("URL at which the console reaches a gateway; empty: gateway.host and gateway.port")
+                    @Default("")
+                    String gateway,
+            @Doc(
+                            "S3 endpoint in share links: a URL, or a port on the host that the browser uses; empty: the gateway's port")
+                    @Default("")
+                    String publicEndpoint) {}
 
     /** Settings of the PostgreSQL projection. */
     public record Projection(

@@ -2,15 +2,21 @@ package io.cyxcloud.server.roles;
 
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.identity.IdentityFollower;
 import io.cyxcloud.s3.identity.UserCredentials;
+import io.cyxcloud.s3.proxy.ReportedClients;
+import io.cyxcloud.s3.proxy.TrustedProxies;
 import io.cyxcloud.server.admin.AdminService;
 import io.cyxcloud.server.admin.api.AdminCluster;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.config.sections.ConsoleSection;
 import io.cyxcloud.server.console.StatusPoller;
 import io.cyxcloud.server.console.http.Authenticator;
 import io.cyxcloud.server.console.http.ConsoleExtension;
 import io.cyxcloud.server.console.http.ConsoleServer;
+import io.cyxcloud.server.console.http.GatewayAccess;
+import io.cyxcloud.server.console.http.S3Proxy;
 import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.metrics.ClusterMeters;
@@ -49,14 +55,27 @@ final class ConsoleRole {
                                                     "root"),
                                             secrets));
             parts.add(new IdentityFollower(context.kafka(), credentials));
+            GatewayConfig.Tls tls = GatewayRole.tls(config.gateway());
+            var _ = ConsoleSection.publicEndpoint(config, null); // rejects an invalid setting now
             List<ConsoleExtension> extensions = new ArrayList<>();
+            extensions.add(
+                    new S3Proxy(
+                            new GatewayAccess(
+                                    ConsoleSection.gateway(config),
+                                    tls == null ? null : tls.certificate(),
+                                    config.gateway().region(),
+                                    new ReportedClients(root.secret()))));
             parts.add(
                     ConsoleServer.start(
                             config.console().host(),
                             config.console().port(),
+                            tls,
                             new Authenticator(
                                     credentials,
                                     GatewayRole.regions(config),
+                                    TrustedProxies.parse(
+                                            config.gateway().trustedProxies(),
+                                            config.gateway().proxyHeaders()),
                                     InstantSource.system()),
                             AdminService.of(cluster),
                             extensions));

@@ -434,7 +434,7 @@ final class GatewayRole {
         }
     }
 
-    private static GatewayConfig.@Nullable Tls tls(CyxConfig.Gateway config) {
+    static GatewayConfig.@Nullable Tls tls(CyxConfig.Gateway config) {
         if (config.tlsCertificate().isEmpty() && config.tlsKey().isEmpty()) {
             return null;
         }

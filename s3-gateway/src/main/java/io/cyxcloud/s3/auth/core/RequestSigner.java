@@ -1,6 +1,7 @@
 package io.cyxcloud.s3.auth.core;
 
 import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,40 @@ public record RequestSigner(
                                 String.join(";", names),
                                 signature));
         return added;
+    }
+
+    /**
+     * Returns the query string of a presigned URL.
+     *
+     * @param head a request whose only header is Host
+     * @param nowMs Unix ms
+     */
+    public String presign(RequestHead head, long seconds, long nowMs) {
+        String amzDate = AmzDate.format(nowMs);
+        SigningScope scope =
+                new SigningScope(amzDate.substring(0, amzDate.indexOf('T')), region, service);
+        List<Query.Parameter> parameters = new ArrayList<>(head.query().parameters());
+        parameters.add(new Query.Parameter("X-Amz-Algorithm", SigV4.ALGORITHM));
+        parameters.add(new Query.Parameter("X-Amz-Credential", accessKey + "/" + scope.text()));
+        parameters.add(new Query.Parameter("X-Amz-Date", amzDate));
+        parameters.add(new Query.Parameter("X-Amz-Expires", Long.toString(seconds)));
+        parameters.add(new Query.Parameter("X-Amz-SignedHeaders", "host"));
+        if (sessionToken != null) {
+            parameters.add(new Query.Parameter("X-Amz-Security-Token", sessionToken));
+        }
+        Query query = new Query(parameters);
+        String canonical =
+                CanonicalRequest.of(
+                        new RequestHead(head.method(), head.rawPath(), query, head.headers()),
+                        List.of("host"),
+                        PayloadMode.UNSIGNED);
+        String signature =
+                scope.key(secretKey).sign(CanonicalRequest.stringToSign(canonical, amzDate, scope));
+        return query.canonical(_ -> true)
+                + "&"
+                + CanonicalRequest.SIGNATURE_PARAMETER
+                + "="
+                + signature;
     }
 
     /** Omits the secret. */

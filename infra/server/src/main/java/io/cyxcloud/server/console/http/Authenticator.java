@@ -3,12 +3,14 @@ package io.cyxcloud.server.console.http;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.auth.core.SigV4;
+import io.cyxcloud.s3.http.Peers;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.proxy.TrustedProxies;
 import io.cyxcloud.server.admin.HttpAdminClient;
 import io.cyxcloud.server.admin.api.AdminException;
 import io.cyxcloud.server.admin.api.Caller;
@@ -49,13 +51,21 @@ public final class Authenticator {
 
     private final Credentials credentials;
     private final SigV4 signatures;
+    private final TrustedProxies proxies;
     private final InstantSource clock;
     private final SecureRandom random = new SecureRandom();
     private final Sessions sessions =
             new Sessions(ConsoleLimits.SESSIONS_MAX, ConsoleLimits.SESSIONS_PER_OWNER_MAX);
     private final SignInLimiter attempts = new SignInLimiter(ConsoleLimits.FAILURES_MAX);
 
+    /** Creates an authenticator that trusts no reverse proxy. */
     public Authenticator(Credentials credentials, Regions regions, InstantSource clock) {
+        this(credentials, regions, TrustedProxies.NONE, clock);
+    }
+
+    public Authenticator(
+            Credentials credentials, Regions regions, TrustedProxies proxies, InstantSource clock) {
+        this.proxies = proxies;
         this.credentials = credentials;
         this.signatures = new SigV4(regions);
         this.clock = clock;
@@ -78,6 +88,10 @@ public final class Authenticator {
                             return AdminException.unauthenticated(
                                     "the key of this session is no longer valid; sign in again");
                         });
+        if (login.sessionToken() != null) {
+            // Routes find the token of a temporary key in the same place as in a signed request.
+            call.request().headers().set("x-amz-security-token", login.sessionToken());
+        }
         return new SignedIn(caller(call, credential, Caller.Origin.SESSION), login.sessionToken());
     }
 
@@ -117,9 +131,7 @@ public final class Authenticator {
 
     /** Returns the client of a request. */
     public Peer peer(RoutingContext call) {
-        return new Peer(
-                Objects.requireNonNullElse(call.request().remoteAddress().hostAddress(), ""),
-                call.request().isSSL());
+        return Peers.of(call.request(), proxies);
     }
 
     /** Returns the sender of an admin request. A signature takes precedence over a cookie. */

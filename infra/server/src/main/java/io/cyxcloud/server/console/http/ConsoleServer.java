@@ -1,6 +1,9 @@
 package io.cyxcloud.server.console.http;
 
+import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.http.EndpointTls;
 import io.cyxcloud.server.admin.AdminService;
+import io.cyxcloud.server.error.OperatorException;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpConnection;
@@ -13,12 +16,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The console's HTTP server: one event loop, plus a virtual thread per blocking query. It serves
- * plain HTTP, so remote access requires a TLS proxy. Thread-safe.
+ * The console's HTTP server: one event loop, plus a virtual thread per blocking query. Thread-safe.
  */
 public final class ConsoleServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
@@ -29,19 +32,28 @@ public final class ConsoleServer implements AutoCloseable {
     private final AtomicInteger connections = new AtomicInteger();
     private final int port;
 
-    private ConsoleServer(Vertx vertx, String host, int port, ConsoleRequests requests)
+    private ConsoleServer(
+            Vertx vertx,
+            String host,
+            int port,
+            GatewayConfig.@Nullable Tls tls,
+            ConsoleRequests requests)
             throws InterruptedException {
         this.vertx = vertx;
+        HttpServerOptions options =
+                new HttpServerOptions()
+                        .setHost(host)
+                        .setPort(port)
+                        .setCompressionSupported(false)
+                        .setHttp2ClearTextEnabled(false)
+                        .setMaxInitialLineLength(ConsoleLimits.HEADER_BYTES_MAX)
+                        .setMaxHeaderSize(ConsoleLimits.HEADER_BYTES_MAX);
+        EndpointTls certificate = tls == null ? null : load(tls);
+        if (certificate != null) {
+            certificate.addTo(options);
+        }
         HttpServer server =
-                vertx.createHttpServer(
-                                new HttpServerOptions()
-                                        .setHost(host)
-                                        .setPort(port)
-                                        .setIdleTimeout(ConsoleLimits.IDLE_SECONDS_MAX)
-                                        .setCompressionSupported(false)
-                                        .setHttp2ClearTextEnabled(false)
-                                        .setMaxInitialLineLength(ConsoleLimits.HEADER_BYTES_MAX)
-                                        .setMaxHeaderSize(ConsoleLimits.HEADER_BYTES_MAX))
+                vertx.createHttpServer(options.setIdleTimeout(ConsoleLimits.IDLE_SECONDS_MAX))
                         .connectionHandler(this::limitConnections)
                         .requestHandler(requests);
         try {
@@ -57,14 +69,26 @@ public final class ConsoleServer implements AutoCloseable {
             throw new UncheckedIOException(
                     new IOException("cannot listen on %s:%d: %s".formatted(host, port, cause), e));
         }
+        if (certificate != null) {
+            certificate.watch(renewed -> {
+                var _ =
+                        server.updateSSLOptions(renewed)
+                                .onFailure(e ->
+                                        LOG.error("failed to apply the new TLS certificate", e));
+            });
+        }
     }
 
-    /**
-     * Starts the server and returns once the port is bound.
-     *
-     * @param port 0 selects a free port
-     * @throws UncheckedIOException if the port cannot be bound
-     */
+    private EndpointTls load(GatewayConfig.Tls files) {
+        try {
+            return new EndpointTls(vertx, files, false);
+        } catch (IOException e) {
+            close();
+            throw new OperatorException("cannot set up TLS for the console: " + e.getMessage(), e);
+        }
+    }
+
+    /** Starts a server for plain HTTP. */
     public static ConsoleServer start(
             String host,
             int port,
@@ -72,9 +96,27 @@ public final class ConsoleServer implements AutoCloseable {
             AdminService admin,
             List<ConsoleExtension> extensions)
             throws InterruptedException {
+        return start(host, port, null, authenticator, admin, extensions);
+    }
+
+    /**
+     * Starts the server and returns once the port is bound.
+     *
+     * @param port 0 selects a free port
+     * @param tls the certificate, which is reloaded when its files change; null for plain HTTP
+     * @throws UncheckedIOException if the port cannot be bound
+     */
+    public static ConsoleServer start(
+            String host,
+            int port,
+            GatewayConfig.@Nullable Tls tls,
+            Authenticator authenticator,
+            AdminService admin,
+            List<ConsoleExtension> extensions)
+            throws InterruptedException {
         Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setWorkerPoolSize(1));
         ConsoleRequests requests = new ConsoleRequests(vertx, authenticator, admin, extensions);
-        ConsoleServer server = new ConsoleServer(vertx, host, port, requests);
+        ConsoleServer server = new ConsoleServer(vertx, host, port, tls, requests);
         LOG.info("console on {}:{}", host, server.port());
         return server;
     }

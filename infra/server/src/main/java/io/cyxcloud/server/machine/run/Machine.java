@@ -231,7 +231,7 @@ public final class Machine implements AutoCloseable {
     }
 
     public String consoleUrl() {
-        return url("http", self().address(), consolePort);
+        return url(scheme(), self().address(), consolePort);
     }
 
     /** Returns the root credentials if this start has generated them. */

@@ -1,0 +1,96 @@
+package io.cyxcloud.server.console.http;
+
+import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.RequestSigner;
+import io.cyxcloud.s3.protocol.core.HeaderText;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.proxy.ReportedClients;
+import io.cyxcloud.server.console.core.ProxiedRequest;
+import io.cyxcloud.server.console.http.Authenticator.SignedIn;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.TrustOptions;
+import java.net.URI;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** Sends S3 requests as a signed-in user, on behalf of that user's browser. Thread-safe. */
+final class GatewayClient {
+    private static final int CONNECT_MS_MAX = 10_000;
+
+    /** Below the time after which a gateway closes an idle connection. */
+    private static final int KEEPALIVE_SECONDS = 5;
+
+    private final GatewayAccess gateway;
+    private final HttpClient http;
+
+    GatewayClient(Vertx vertx, GatewayAccess gateway, int connectionsMax) {
+        this.gateway = gateway;
+        URI url = gateway.url();
+        boolean secure = url.getScheme().equals("https");
+        int standardPort = secure ? 443 : 80;
+        HttpClientOptions options =
+                new HttpClientOptions()
+                        .setDefaultHost(url.getHost().replaceAll("[\\[\\]]", ""))
+                        .setDefaultPort(url.getPort() < 0 ? standardPort : url.getPort())
+                        .setConnectTimeout(CONNECT_MS_MAX)
+                        .setKeepAliveTimeout(KEEPALIVE_SECONDS)
+                        .setIdleTimeout(ConsoleLimits.IDLE_SECONDS_MAX)
+                        .setMaxChunkSize(64 << 10)
+                        .setMaxHeaderSize(4 * ConsoleLimits.HEADER_BYTES_MAX);
+        if (secure) {
+            options.setSsl(true)
+                    .setTrustOptions(TrustOptions.wrap(new GatewayTrust(gateway.certificate())));
+        }
+        this.http =
+                vertx.createHttpClient(options, new PoolOptions().setHttp1MaxSize(connectionsMax));
+    }
+
+    /**
+     * Returns a signed request that is ready to be sent.
+     *
+     * @param headers by lower-case name, with one char per octet
+     */
+    Future<HttpClientRequest> open(
+            SignedIn user, ProxiedRequest request, Map<String, String> headers) {
+        Map<String, String> sent = new TreeMap<>(headers);
+        sent.put("host", gateway.url().getAuthority());
+        Map<String, String> texts = new TreeMap<>(sent);
+        texts.replaceAll((_, octets) -> HeaderText.decode(octets));
+        Credential key = user.caller().credential();
+        Map<String, String> signature =
+                new RequestSigner(
+                                key.accessKey(),
+                                key.secretKey(),
+                                user.sessionToken(),
+                                gateway.region(),
+                                "s3")
+                        .sign(
+                                RequestHead.of(
+                                        request.method(), request.target(), Headers.of(texts)),
+                                "UNSIGNED-PAYLOAD",
+                                System.currentTimeMillis());
+        sent.putAll(signature);
+        sent.put(
+                ReportedClients.HEADER,
+                gateway.clients()
+                        .sign(
+                                user.caller().peer(),
+                                Objects.requireNonNull(signature.get("authorization"))));
+        RequestOptions options =
+                new RequestOptions()
+                        .setMethod(HttpMethod.valueOf(request.method()))
+                        .setURI(request.target())
+                        .setConnectTimeout(CONNECT_MS_MAX);
+        sent.forEach(options::putHeader);
+        return http.request(options);
+    }
+}
