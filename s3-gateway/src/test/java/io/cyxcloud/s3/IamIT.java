@@ -422,6 +422,38 @@ class IamIT {
     }
 
     @Test
+    void builtInPoliciesCanBeAttachedButNotChanged() {
+        String arn = "arn:aws:iam::aws:policy/read-write:photos";
+        root.createGroup(b -> b.groupName("editors"));
+        root.attachGroupPolicy(b -> b.groupName("editors").policyArn(arn));
+        assertThat(root.listAttachedGroupPolicies(b -> b.groupName("editors")).attachedPolicies())
+                .singleElement()
+                .satisfies(policy -> assertThat(policy.policyArn()).isEqualTo(arn));
+        assertThat(root.getPolicy(b -> b.policyArn(arn)).policy().attachmentCount()).isEqualTo(1);
+        assertThat(root.listPolicies(b -> b.scope("AWS")).policies())
+                .extracting(Policy::policyName)
+                .containsExactly(
+                        "administrator",
+                        "diagnostics",
+                        "read-only",
+                        "read-write",
+                        "read-write:photos");
+        String document =
+                "{\"Statement\":{\"Effect\":\"Allow\",\"Action\":\"*\",\"Resource\":\"*\"}}";
+        rejected("InvalidInput", () -> root.deletePolicy(b -> b.policyArn(arn)));
+        rejected(
+                "InvalidInput",
+                () ->
+                        root.createPolicyVersion(
+                                b -> b.policyArn(arn).policyDocument(document).setAsDefault(true)));
+        rejected(
+                "EntityAlreadyExists",
+                () -> root.createPolicy(b -> b.policyName("read-only").policyDocument(document)));
+        root.detachGroupPolicy(b -> b.groupName("editors").policyArn(arn));
+        root.deleteGroup(b -> b.groupName("editors"));
+    }
+
+    @Test
     void managingUsersRequiresPermission() {
         AccessKey key = user("alice");
         try (IamClient alice = iam(key.accessKeyId(), key.secretAccessKey())) {

@@ -79,7 +79,7 @@ public sealed interface IdentityCommand {
     /**
      * Creates an active access key for a user.
      *
-     * @param accessKey access key id, generated randomly by the sender, like the secret
+     * @param accessKey access key id, generated or chosen by the sender, like the secret
      */
     record CreateAccessKey(
             CommandId commandId, String user, String accessKey, EncryptedSecret secret, long atMs)

@@ -1,5 +1,8 @@
 package io.cyxcloud.events.identity;
 
+import java.util.Optional;
+import java.util.regex.Pattern;
+
 /**
  * Limits on users, access keys and policies. The decider enforces them, and readers rely on them.
  */
@@ -18,8 +21,17 @@ public final class IdentityLimits {
 
     public static final int NAME_CHARS_MAX = 64;
     public static final int DISPLAY_NAME_CHARS_MAX = 128;
-    public static final int ACCESS_KEY_CHARS_MIN = 16;
+
+    /** As in MinIO, so that its keys can be kept. */
+    public static final int ACCESS_KEY_CHARS_MIN = 3;
+
     public static final int ACCESS_KEY_CHARS_MAX = 128;
+
+    /** Excludes the separators of Authorization headers and credential scopes. */
+    private static final Pattern ACCESS_KEY =
+            Pattern.compile(
+                    "[A-Za-z0-9][A-Za-z0-9._@+-]{%d,%d}"
+                            .formatted(ACCESS_KEY_CHARS_MIN - 1, ACCESS_KEY_CHARS_MAX - 1));
 
     /** Maximum size of an encrypted secret. */
     public static final int SECRET_BYTES_MAX = 1_024;
@@ -33,4 +45,13 @@ public final class IdentityLimits {
     public static final int DESCRIPTION_CHARS_MAX = 1_000;
 
     private IdentityLimits() {}
+
+    /** Returns why an access key id is invalid, or empty if it is valid. */
+    public static Optional<String> accessKeyProblem(String accessKey) {
+        return ACCESS_KEY.matcher(accessKey).matches()
+                ? Optional.empty()
+                : Optional.of(
+                        "an access key must have %d to %d letters, digits or any of ._@+- and start with a letter or digit"
+                                .formatted(ACCESS_KEY_CHARS_MIN, ACCESS_KEY_CHARS_MAX));
+    }
 }

@@ -120,7 +120,7 @@ record IamCall(
         if (!arn.equals(arn(policy))) {
             require(arn); // so that the error does not reveal which policies exist
             throw IamError.NO_SUCH_ENTITY.failure(
-                    "Policy %s does not exist. Policy ARNs have the form %s."
+                    "Policy %s does not exist. Policy ARNs have the form %s, or arn:aws:iam::aws:policy/NAME for a built-in policy."
                             .formatted(arn, arn(Entity.policy("NAME"), "/PATH/")));
         }
         return policy;
@@ -158,9 +158,7 @@ record IamCall(
 
     /** Returns an entity's ARN. Like a user, a role is a separate account. */
     String arn(EntityRow row) {
-        EntityKind kind = row.entity().kind();
-        boolean isAccount = kind == EntityKind.ROLE || kind == EntityKind.USER;
-        return arn(isAccount ? row.id() : account, row.entity(), row.labels().path());
+        return AccountId.iamArn(account, row);
     }
 
     /** Returns the ARN of a group or managed policy, whose path it looks up. */

@@ -11,6 +11,7 @@ import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.placement.client.IdentityClient;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.s3.identity.SessionTokens;
+import io.cyxcloud.s3.policy.core.BuiltInPolicies;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,9 +39,17 @@ public record IamDirectory(
         return identities.entities(kind);
     }
 
-    /** Returns one entity, or empty if it has no row, like a user without policies. */
+    /**
+     * Returns one entity or built-in policy, or empty if it has no row, like a user without
+     * policies.
+     */
     Optional<EntityRow> entity(Entity entity) {
-        return identities.entity(entity);
+        return identities
+                .entity(entity)
+                .or(() ->
+                        entity.kind() == EntityKind.POLICY
+                                ? BuiltInPolicies.find(entity.name())
+                                : Optional.empty());
     }
 
     /** Encrypts a secret key for storage in the event log. */

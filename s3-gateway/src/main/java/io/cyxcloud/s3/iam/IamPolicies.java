@@ -7,6 +7,7 @@ import io.cyxcloud.events.identity.IdentityCommand.CreateEntity;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteEntity;
 import io.cyxcloud.events.identity.IdentityCommand.ReplaceDocument;
 import io.cyxcloud.s3.identity.AccessKeyPair;
+import io.cyxcloud.s3.policy.core.BuiltInPolicies;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.s3.protocol.core.UriCodec;
@@ -87,13 +88,17 @@ final class IamPolicies {
 
     private static void list(IamCall call, XmlWriter out) {
         call.require(call.arn(Entity.policy(""), "/"));
-        // there are no AWS managed policies
-        boolean awsScope = "AWS".equals(call.form().first("Scope"));
+        // The built-in policies take the place of AWS managed policies.
+        String scope = call.form().first("Scope");
         boolean onlyAttached = "true".equals(call.form().first("OnlyAttached"));
         List<EntityRow> attachedIdentities = attachedIdentities(call);
         List<EntityRow> policies =
-                call.directory().entities(EntityKind.POLICY).stream()
-                        .filter(policy -> !awsScope)
+                BuiltInPolicies.addTo(
+                                call.directory().entities(EntityKind.POLICY), attachedIdentities)
+                        .stream()
+                        .filter(policy ->
+                                !(BuiltInPolicies.isBuiltIn(policy) ? "Local" : "AWS")
+                                        .equals(scope))
                         .filter(policy -> !onlyAttached || count(attachedIdentities, policy) > 0)
                         .toList();
         IamXml.page(

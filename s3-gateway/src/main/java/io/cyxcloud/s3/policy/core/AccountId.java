@@ -1,6 +1,9 @@
 package io.cyxcloud.s3.policy.core;
 
+import io.cyxcloud.events.identity.EntityKind;
+import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.s3.protocol.core.Hashes;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +26,23 @@ public final class AccountId {
     /** Returns whether {@code id} is this owner id or its account id. */
     public static boolean identifies(String id, @Nullable String ownerId) {
         return id.equals(ownerId) || (ownerId != null && isAccountId(id) && id.equals(of(ownerId)));
+    }
+
+    /**
+     * Returns an entity's ARN. Like a user, a role is a separate account. Built-in policies have
+     * the ARNs of AWS managed policies.
+     *
+     * @param account the owner id of the root key, which owns groups and policies
+     */
+    public static String iamArn(String account, EntityRow row) {
+        EntityKind kind = row.entity().kind();
+        String resource =
+                kind.name().toLowerCase(Locale.ROOT) + row.labels().path() + row.entity().name();
+        return BuiltInPolicies.isBuiltIn(row)
+                ? "arn:aws:iam::aws:" + resource
+                : iamArn(
+                        kind == EntityKind.ROLE || kind == EntityKind.USER ? row.id() : account,
+                        resource);
     }
 
     /** Returns whether the text has the form of an account id. */

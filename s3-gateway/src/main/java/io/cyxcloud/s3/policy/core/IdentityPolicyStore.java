@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The policies of users, groups and roles, folded from identity events. The decider limits their
@@ -25,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class IdentityPolicyStore {
     /** The total length of cached documents. Their parsed form takes ten times as much memory. */
     private static final int CACHE_CHARS_MAX = 4 << 20;
+
+    private static final int BUILT_IN_CACHED_MAX = 4_096;
 
     /** Replaces a document that this version cannot parse, so that authorization fails closed. */
     private static final List<Statement> DENY_ALL =
@@ -38,6 +39,12 @@ public final class IdentityPolicyStore {
                     .weigher((String document, List<Statement> _) -> document.length())
                     .executor(Runnable::run)
                     .build(IdentityPolicyStore::parseOrDenyAll);
+
+    private final LoadingCache<String, Optional<EntityRow>> builtIn =
+            Caffeine.newBuilder()
+                    .maximumSize(BUILT_IN_CACHED_MAX)
+                    .executor(Runnable::run)
+                    .build(BuiltInPolicies::find);
 
     public void apply(IdentityEvent.ForEntity event) {
         switch (event) {
@@ -65,28 +72,60 @@ public final class IdentityPolicyStore {
                 .map(this::of);
     }
 
-    /** Collects an entity's inline, attached and group policies. */
-    private IdentityPolicies of(EntityRow entity) {
-        List<String> documents = new ArrayList<>();
-        add(entity, documents);
-        for (String group : entity.groups()) {
-            add(rows.get(Entity.group(group)), documents);
-        }
-        return new IdentityPolicies(
-                documents.stream().flatMap(text -> parsed.get(text).stream()).toList(), null);
+    /** Returns the combination of managed or built-in policies. An unknown name grants nothing. */
+    public IdentityPolicies ofPolicies(List<String> names) {
+        return combine(List.of(), names);
     }
 
-    private void add(@Nullable EntityRow entity, List<String> documents) {
-        if (entity == null) {
-            return;
-        }
-        entity.inline().stream().map(InlinePolicy::document).forEach(documents::add);
-        for (String name : entity.attached()) {
-            EntityRow policy = rows.get(Entity.policy(name));
-            if (policy != null) {
-                documents.add(policy.document());
+    /** Collects an entity's inline, attached and group policies. */
+    private IdentityPolicies of(EntityRow entity) {
+        List<InlinePolicy> inline = new ArrayList<>(entity.inline());
+        List<String> attached = new ArrayList<>(entity.attached());
+        for (String name : entity.groups()) {
+            EntityRow group = rows.get(Entity.group(name));
+            if (group != null) {
+                inline.addAll(group.inline());
+                attached.addAll(group.attached());
             }
         }
+        return combine(inline, attached);
+    }
+
+    private IdentityPolicies combine(List<InlinePolicy> inline, List<String> attached) {
+        List<Statement> statements = new ArrayList<>();
+        inline.forEach(policy -> statements.addAll(parsed.get(policy.document())));
+        List<EntityRow> managed = attached.stream().flatMap(name -> policy(name).stream()).toList();
+        managed.forEach(policy -> statements.addAll(parsed.get(policy.document())));
+        if (managed.stream().anyMatch(BuiltInPolicies::restrictsBucketCreation)) {
+            denyOtherBucketCreation(statements).ifPresent(statements::add);
+        }
+        return new IdentityPolicies(statements, null);
+    }
+
+    private Optional<EntityRow> policy(String name) {
+        return Optional.ofNullable(rows.get(Entity.policy(name))).or(() -> builtIn.get(name));
+    }
+
+    /**
+     * Denies the creation of the buckets that no Allow names. A Deny in the read-only document
+     * itself would also restrict an administrator who is in a read-only group.
+     */
+    private static Optional<Statement> denyOtherBucketCreation(List<Statement> statements) {
+        List<Statement> allows =
+                statements.stream()
+                        .filter(one -> one.allow() && one.matchesAction(Action.CREATE_BUCKET))
+                        .toList();
+        if (allows.stream().anyMatch(one -> one.inverted().resource())) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Statement(
+                        false,
+                        new Principals(true, List.of()),
+                        List.of(new Glob(Action.CREATE_BUCKET.text())),
+                        allows.stream().flatMap(one -> one.resources().stream()).toList(),
+                        List.of(),
+                        new Statement.Inverted(false, false, true)));
     }
 
     private static List<Statement> parseOrDenyAll(String document) {

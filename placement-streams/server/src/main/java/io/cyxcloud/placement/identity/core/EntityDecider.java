@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.identity.core;
 
+import io.cyxcloud.events.identity.BuiltInPolicy;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.EntityLabels;
@@ -43,6 +44,15 @@ public final class EntityDecider {
             EntityState state, IdentityCommand.ForEntity command) {
         if (state.previousReply() != null) {
             return Decision.reply(state.previousReply());
+        }
+        if (state.row() == null && BuiltInPolicy.isNamedBy(command.entity())) {
+            return command instanceof CreateEntity
+                    ? rejected(
+                            IdentityRejection.ENTITY_ALREADY_EXISTS,
+                            "a built-in policy has the name " + command.entity().name())
+                    : invalid(
+                            describe(command.entity())
+                                    + " is built in, and cannot be changed or deleted");
         }
         if (state.row() == null && !(command instanceof CreateEntity)) {
             return notFound(describe(command.entity()) + " does not exist");
@@ -183,7 +193,7 @@ public final class EntityDecider {
         if (!row.entity().kind().hasPolicies()) {
             return invalid("a policy cannot be attached to a managed policy");
         }
-        if (!policyExists) {
+        if (!policyExists && BuiltInPolicy.parse(set.policy()).isEmpty()) {
             return notFound(describe(Entity.policy(set.policy())) + " does not exist");
         }
         List<String> attached = changed(row.attached(), set.policy(), set.attached());

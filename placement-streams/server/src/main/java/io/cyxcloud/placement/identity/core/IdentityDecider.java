@@ -25,6 +25,7 @@ import io.cyxcloud.events.identity.IdentityReply.IdentityDone;
 import io.cyxcloud.events.identity.IdentityReply.IdentityRejected;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.placement.runtime.core.Decision;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -39,12 +40,6 @@ public final class IdentityDecider {
             Pattern.compile("[A-Za-z0-9+=,.@_-]{1,%d}".formatted(IdentityLimits.NAME_CHARS_MAX));
 
     private static final Pattern OWNER_ID = Pattern.compile("[0-9a-f]{64}");
-    private static final Pattern ACCESS_KEY =
-            Pattern.compile(
-                    "[A-Z0-9]{%d,%d}"
-                            .formatted(
-                                    IdentityLimits.ACCESS_KEY_CHARS_MIN,
-                                    IdentityLimits.ACCESS_KEY_CHARS_MAX));
 
     private IdentityDecider() {}
 
@@ -143,13 +138,9 @@ public final class IdentityDecider {
     private static Decision<IdentityEvent, IdentityReply> createKey(
             IdentityState state, CreateAccessKey create) {
         UserRow user = state.user();
-        if (!ACCESS_KEY.matcher(create.accessKey()).matches()) {
-            return rejected(
-                    IdentityRejection.INVALID_INPUT,
-                    "an access key must have %d to %d upper-case letters or digits"
-                            .formatted(
-                                    IdentityLimits.ACCESS_KEY_CHARS_MIN,
-                                    IdentityLimits.ACCESS_KEY_CHARS_MAX));
+        Optional<String> problem = IdentityLimits.accessKeyProblem(create.accessKey());
+        if (problem.isPresent()) {
+            return rejected(IdentityRejection.INVALID_INPUT, problem.get());
         }
         if (create.secret().ciphertext().size() > IdentityLimits.SECRET_BYTES_MAX) {
             return rejected(

@@ -160,7 +160,8 @@ class IdentityDeciderTest {
     void rejectsKeyThatIsMalformedTakenOrWithoutUser() {
         assertRejected(when(createKey(KEY)), IdentityRejection.NO_SUCH_ENTITY);
         var _ = when(create("alice"));
-        for (String key : List.of("", "short", "lower-case-is-not-it", "A".repeat(129))) {
+        for (String key :
+                List.of("", "ab", "a/b", "a:b", "a,b", "a=b", "a b", "-ab", "A".repeat(129))) {
             assertRejected(when(createKey(key)), IdentityRejection.INVALID_INPUT);
         }
         accessKeyTaken = true;

@@ -1,4 +1,4 @@
-package io.cyxcloud.server.roles;
+package io.cyxcloud.server.admin.identity;
 
 import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.identity.Entity;
@@ -11,6 +11,7 @@ import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.placement.client.IdentityClient;
 import io.cyxcloud.s3.identity.AccessKeyPair;
+import io.cyxcloud.server.admin.api.AdminCluster;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.KeySection;
@@ -25,7 +26,7 @@ import java.util.Optional;
 /**
  * The operator's client for managing users. It appends commands to the log and reads their outcomes
  * from the metadata service. Secrets are encrypted under the master key before they leave the
- * process. Blocking; not thread-safe.
+ * process. Blocking and thread-safe.
  */
 public final class UserRegistry implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -49,6 +50,11 @@ public final class UserRegistry implements AutoCloseable {
                                 TlsSection.files(config.tls()),
                                 log,
                                 DEADLINE));
+    }
+
+    /** Returns the registry of a cluster view, which also closes it. */
+    public static UserRegistry of(AdminCluster cluster) throws IOException, InterruptedException {
+        return cluster.shared(UserRegistry.class, () -> connect(cluster.config()));
     }
 
     /** Connects with the configured certificate. */
