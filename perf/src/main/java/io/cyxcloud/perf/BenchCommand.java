@@ -7,6 +7,7 @@ import io.cyxcloud.perf.compare.BenchRestartCommand;
 import io.cyxcloud.perf.disk.BenchStoreCommand;
 import io.cyxcloud.perf.fold.BenchFoldCommand;
 import io.cyxcloud.perf.kernel.BenchKernelsCommand;
+import io.cyxcloud.perf.metadata.BenchFillCommand;
 import io.cyxcloud.perf.metadata.BenchMetadataCommand;
 import io.cyxcloud.perf.repair.BenchNodesCommand;
 import io.cyxcloud.perf.repair.BenchRebalanceCommand;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Command;
             BenchTransportCommand.class,
             BenchStoreCommand.class,
             BenchMetadataCommand.class,
+            BenchFillCommand.class,
             BenchFoldCommand.class,
             BenchChurnCommand.class,
             BenchSpaceCommand.class,

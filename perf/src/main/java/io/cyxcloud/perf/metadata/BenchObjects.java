@@ -20,6 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,12 +87,17 @@ final class BenchObjects {
      * the log.
      */
     void append(EventLog log, long from, long end) throws InterruptedException {
+        append(log, from, end, this::commit);
+    }
+
+    static void append(EventLog log, long from, long end, LongFunction<CommitObject> commits)
+            throws InterruptedException {
         Semaphore free = new Semaphore(APPENDS_IN_FLIGHT_MAX);
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         int partitions = log.partitionCount(Topics.OBJECT_COMMANDS);
         for (long number = from; number < end && failure.get() == null; number++) {
-            CommitObject commit = commit(number);
-            byte[] key = RecordKeys.ofObject(bucket, commit.key());
+            CommitObject commit = commits.apply(number);
+            byte[] key = RecordKeys.ofObject(commit.bucket(), commit.key());
             free.acquire();
             var _ =
                     log.append(
