@@ -1,6 +1,5 @@
 package io.cyxcloud.perf.metadata;
 
-import picocli.CommandLine.Option;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectVersion;
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.LongFunction;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /** Implements {@code cyxcloud bench fill}, which creates many readable objects in a short time. */

@@ -11,7 +11,8 @@ export const SECTIONS = [
     title: 'Buckets', key: 'b', pages: [
       {path: 'buckets', module: 'buckets/list.js', name: 'buckets', tab: 'Buckets'},
       {path: 'bucket', module: 'buckets/settings.js', name: 'settings'},
-      // objects
+      {path: 'objects', module: 'objects/browse.js', name: 'objects'},
+      {path: 'object', module: 'objects/object.js', name: 'object'},
     ],
   },
   {

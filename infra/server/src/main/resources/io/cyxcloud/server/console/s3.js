@@ -1,13 +1,8 @@
 // S3 requests, which the console signs as the signed-in user, and their XML documents.
+import {crc32} from './crc32.js';
 import {ApiError, csrfHeaders, queryString, send} from './page.js';
 
 export {csrfHeaders};
-
-const CRC_TABLE = Uint32Array.from({length: 256}, (_, byte) => {
-  let crc = byte;
-  for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? 0xedb88320 ^ (crc >>> 1) : crc >>> 1;
-  return crc;
-});
 
 /** Returns the URL of an S3 request. The key is a parameter, because browsers normalize dot segments in paths. */
 export const s3Url = ({bucket, key, query} = {}) => 's3?' + queryString({_bucket: bucket, _key: key, ...query});
@@ -18,7 +13,7 @@ export const s3Url = ({bucket, key, query} = {}) => 's3?' + queryString({_bucket
  */
 export async function s3(method, {bucket, key, query, headers, body, signal} = {}) {
   const sent = body instanceof Element ? serialize(body) : body;
-  const checksum = body instanceof Element ? {'x-amz-checksum-crc32': crc32(sent)} : {};
+  const checksum = body instanceof Element ? {'x-amz-checksum-crc32': await crc32(new Blob([sent]))} : {};
   const response = await send(s3Url({bucket, key, query}), {method, body: sent, signal, headers: {...checksum, ...headers, ...csrfHeaders()}});
   if (!response.ok) throw s3Failure(response.status, await response.text());
   return response;
@@ -65,10 +60,3 @@ export const serialize = element => new XMLSerializer().serializeToString(elemen
 export const children = (node, name) => [...node?.children ?? []].filter(one => one.localName === name);
 export const child = (node, name) => children(node, name)[0] ?? null;
 export const text = (node, name) => child(node, name)?.textContent ?? '';
-
-/** Returns the CRC32 of a text in Base64. Hashes of the Web Crypto API are not available over plain HTTP. */
-export function crc32(source) {
-  let crc = ~0;
-  for (const byte of new TextEncoder().encode(source)) crc = CRC_TABLE[(crc ^ byte) & 0xff] ^ (crc >>> 8);
-  return btoa(String.fromCharCode(...[24, 16, 8, 0].map(shift => (~crc >>> shift) & 0xff)));
-}

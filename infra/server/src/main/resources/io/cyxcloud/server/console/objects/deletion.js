@@ -1,6 +1,5 @@
 // Deletes keys and prefixes in batches, and reports the outcome per key.
-import {children, s3, s3Xml, serialize, text, xml} from '../s3.js';
-import {crc32} from './crc32.js';
+import {children, s3, s3Xml, text, xml} from '../s3.js';
 import {listObjects} from './listing.js';
 import {retry} from './retry.js';
 
@@ -14,9 +13,8 @@ async function deleteKeys(bucket, keys, signal, report) {
   const batch = keys.filter(fitsXml);
   if (batch.length) {
     signal.throwIfAborted();
-    const body = serialize(xml('Delete', xml('Quiet', 'true'), ...batch.map(key => xml('Object', xml('Key', key)))));
-    const headers = {'x-amz-checksum-crc32': await crc32(new Blob([body]))};
-    const result = await s3Xml('POST', {bucket, query: {delete: ''}, headers, body});
+    const body = xml('Delete', xml('Quiet', 'true'), batch.map(key => xml('Object', xml('Key', key))));
+    const result = await s3Xml('POST', {bucket, query: {delete: ''}, body});
     const errors = children(result, 'Error').map(node => ({key: text(node, 'Key'), message: text(node, 'Message')}));
     report(batch.length - errors.length, errors);
   }

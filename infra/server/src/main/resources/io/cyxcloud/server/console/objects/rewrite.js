@@ -32,7 +32,7 @@ export function fromEncodedWord(value) {
 /** Reads a subresource of an object. Returns null if it is not set, or if the bucket has no Object Lock. */
 export async function subresource(name, {bucket, key, version}) {
   try {
-    return await s3Xml('GET', {bucket, key, query: {[name]: '', ...(version ? {versionId: version} : {})}});
+    return await s3Xml('GET', {bucket, key, query: {[name]: '', versionId: version}});
   } catch (failure) {
     if (failure.code === 'NoSuchObjectLockConfiguration' || failure.code === 'InvalidRequest') return null;
     throw failure;

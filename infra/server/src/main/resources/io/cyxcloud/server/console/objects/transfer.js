@@ -1,7 +1,7 @@
 // Uploads one file: with PutObject, or in parts if it is large.
+import {crc32} from '../crc32.js';
 import {ApiError} from '../page.js';
-import {csrfHeaders, s3, s3Url, s3Xml, serialize, text, xml} from '../s3.js';
-import {crc32} from './crc32.js';
+import {csrfHeaders, s3, s3Failure, s3Url, s3Xml, serialize, text, xml} from '../s3.js';
 import {retry} from './retry.js';
 
 const MIB = 1 << 20;
@@ -25,13 +25,6 @@ async function withConnection(work) {
   }
 }
 
-function failureOf(request) {
-  const root = request.responseXML?.documentElement;
-  const message = request.status === 401 ? 'Your session has ended. Sign in again, then retry.'
-    : (root && text(root, 'Message')) || `The upload failed with HTTP status ${request.status}.`;
-  return Object.assign(new ApiError(request.status, message), {code: root && text(root, 'Code')});
-}
-
 /** Sends a PUT and returns its ETag. It uses XMLHttpRequest because fetch does not report upload progress. */
 function put(target, headers, blob, signal, onProgress) {
   return new Promise((resolve, reject) => {
@@ -44,7 +37,7 @@ function put(target, headers, blob, signal, onProgress) {
       signal.removeEventListener('abort', abort);
       onProgress(request.status === 200 ? blob.size : 0);
       if (request.status === 200) resolve(request.getResponseHeader('ETag'));
-      else if (request.status) reject(failureOf(request));
+      else if (request.status) reject(s3Failure(request.status, request.responseText));
       else reject(new ApiError(0, 'The connection to the console was lost. Check the network, then retry.'));
     };
     signal.addEventListener('abort', abort);
@@ -123,7 +116,7 @@ export async function transfer({bucket, key, file, replace}, signal, onProgress)
   const headers = {...type, 'x-amz-checksum-algorithm': 'CRC32', 'x-amz-checksum-type': 'FULL_OBJECT'};
   const uploadId = text(await retry(signal, () => s3Xml('POST', {...target, query: {uploads: ''}, headers})), 'UploadId');
   try {
-    const body = serialize(xml('CompleteMultipartUpload', ...await sendParts(target, uploadId, file, signal, onProgress)));
+    const body = serialize(xml('CompleteMultipartUpload', await sendParts(target, uploadId, file, signal, onProgress)));
     await retry(signal, () => s3Xml('POST', {...target, query: {uploadId}, headers: condition, body}));
   } catch (failure) {
     await abortUpload(target, uploadId, failure);

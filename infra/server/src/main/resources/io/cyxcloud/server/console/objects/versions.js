@@ -1,0 +1,44 @@
+// The card that lists the versions of a key.
+import {bytes, card, el, go, href, time} from '../page.js';
+import {s3} from '../s3.js';
+import {actions, button, confirm, table, toast} from '../ui.js';
+import {listVersions} from './listing.js';
+import {downloadLink} from './names.js';
+import {ifAllowed, note} from './properties.js';
+
+const PAGE_VERSIONS = 20;
+
+async function deleteVersion({bucket, key}, {id, deleteMarker, modifiedMs}) {
+  const subject = `${deleteMarker ? 'delete marker' : 'version'} of ${time(modifiedMs)}`;
+  if (!await confirm({title: `Delete the ${subject}?`, text: 'If it is current, the version before it becomes current.', action: 'Delete',
+    submit: () => s3('DELETE', {bucket, key, query: {versionId: id}})})) return;
+  toast(`Deleted the ${subject}.`);
+  go('object', {bucket, key});
+}
+
+export function versionsCard({bucket, key, version}) {
+  const markers = [null];
+  const columns = [
+    {title: 'Modified', cell: row => (row.deleteMarker ? time(row.modifiedMs)
+      : el('a', {href: href('object', {bucket, key, version: row.id}), 'aria-current': row.id === version && 'true'}, time(row.modifiedMs)))},
+    {title: 'Version', cell: row => [el('span', {class: 'mono'}, row.id), row.latest && ' (current)']},
+    {title: 'Size', right: true, cell: row => (row.deleteMarker ? 'delete marker' : bytes(row.sizeBytes))},
+    {title: 'Actions', unseen: true, cell: row => actions(
+      !row.deleteMarker && downloadLink({bucket, key, version: row.id}, {'aria-label': 'Download version ' + row.id}),
+      button('Delete', () => deleteVersion({bucket, key}, row), {class: 'danger', 'aria-label': 'Delete version ' + row.id}))},
+  ];
+  const turn = (label, change) => button(label, async () => {
+    change();
+    await body.reload();
+    body.querySelector('.scroll')?.focus();
+  });
+  const body = ifAllowed('the versions', async () => {
+    const {versions, next} = await listVersions({bucket, key, marker: markers.at(-1), limit: PAGE_VERSIONS});
+    if (markers.length === 1 && versions.every(one => one.id === 'null' && !one.deleteMarker)) {
+      return note('This key has no other versions. History shows its earlier contents, also without versioning.');
+    }
+    return [table('Versions', columns, versions),
+      actions(markers.length > 1 && turn('Newer versions', () => markers.pop()), next && turn('Older versions', () => markers.push(next)))];
+  });
+  return card('Versions', body);
+}
