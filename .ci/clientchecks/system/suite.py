@@ -5,7 +5,7 @@ import shutil
 import sys
 
 from clientchecks.harness import skip
-from clientchecks.system import commands, mounts, sdks
+from clientchecks.system import analysts, commands, mounts, sdks
 from clientchecks.system.tools import REGION, can_mount, find_aws
 from clientchecks.testdata import make_big, make_tree
 
@@ -22,6 +22,7 @@ def find_boto3():
 # For each client: a function that finds it, given the route, and its checks.
 CLIENTS = {
     "readme": (lambda route: route.data, commands.readme_checks),
+    "analysts": (lambda route: route.data, analysts.consumer_checks),
     "system-aws": (lambda _: find_aws(), commands.aws_checks),
     "system-boto3": (lambda _: find_boto3(), sdks.boto3_checks),
     "s3cmd": (lambda _: shutil.which("s3cmd"), commands.s3cmd_checks),

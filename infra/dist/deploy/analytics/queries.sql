@@ -21,17 +21,24 @@ group by 1, 2
 order by bytes desc
 limit 20;
 
--- Redundancy: chunks by storage class and available shards.
+-- Writers of the existing versions.
+select b.name as bucket, o.principal, o.source_address, count(*) as versions, sum(o.size_bytes) as bytes
+from objects o
+join buckets b using (bucket_id)
+group by 1, 2, 3
+order by bytes desc
+limit 20;
+
+-- Redundancy: committed chunks by storage class and available shards.
 select storage_class,
        health,
        coalesce(shards_available, data_shards + parity_shards) as shards_available,
        count(*) as chunks
-from chunks
-where health is distinct from 'released'
+from committed_chunks
 group by 1, 2, 3
 order by 1, 3;
 
--- Utilization and shard count of each node.
+-- Utilization and shard count of each node. Both include data that is not committed or not yet deleted.
 select n.datacenter, n.rack, n.node, n.health,
        round(100.0 * n.live_bytes / nullif(n.capacity_bytes, 0), 1) as percent_used,
        (select count(*) from shards s where s.node = n.node) as shards
@@ -43,16 +50,17 @@ select b.name as bucket, o.key, s.stream_id, s.chunk_index, s.shard_index, s.nod
 from current_objects o
 join buckets b using (bucket_id)
 join lateral unnest(o.streams) as of_object (stream_id) on true
-join shards s on s.stream_id = of_object.stream_id
+join committed_chunks c on c.stream_id = of_object.stream_id
+join shards s on s.stream_id = c.stream_id and s.chunk_index = c.chunk_index
 left join nodes n on n.node = s.node
 where o.key like '%'
 order by 1, 2, 3, 4, 5
 limit 100;
 
--- Datacenters whose loss would leave chunks with too few shards to be read.
+-- Datacenters whose loss would leave committed chunks with too few shards to be read.
 select lost.datacenter, count(*) as chunks_lost_with_it
 from (select distinct datacenter from nodes) lost
-join chunks c on c.health is distinct from 'released'
+cross join committed_chunks c
 where (select count(distinct s.shard_index)
        from shards s
        join nodes n on n.node = s.node

@@ -12,6 +12,7 @@ import io.cyxcloud.cli.log.EventsCommand;
 import io.cyxcloud.cli.log.LogCommand;
 import io.cyxcloud.cli.log.QuarantineCommand;
 import io.cyxcloud.cli.log.ReplayCommand;
+import io.cyxcloud.cli.log.SchemasCommand;
 import io.cyxcloud.cli.log.StateCommand;
 import io.cyxcloud.cli.nodes.JoinTokenCommand;
 import io.cyxcloud.cli.nodes.MachineCommand;
@@ -98,6 +99,7 @@ public final class CyxCloud {
                     ClockCommand.class,
                     ClassesCommand.class,
                     TopicsCommand.class,
+                    SchemasCommand.class,
                     StateCommand.class,
                     ReplayCommand.class,
                     LogCommand.class,

@@ -7,6 +7,7 @@ import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.clusterfiles.OfflineDisks;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.config.sections.SchemaSection;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.run.LocalRoles;
 import io.cyxcloud.server.machine.run.Readiness;
@@ -158,7 +159,11 @@ public final class DevCluster implements AutoCloseable {
             }
         }
         // Start metadata first, so that nodes start while it waits for its partitions.
-        startAll(Stream.concat(names(RoleKind.PLACEMENT).stream(), nodeNames().stream()).toList());
+        try (var _ = SchemaSection.startPublishingToLog(config.kafka())) {
+            startAll(
+                    Stream.concat(names(RoleKind.PLACEMENT).stream(), nodeNames().stream())
+                            .toList());
+        }
         start(RoleKind.REPAIR.command());
         for (String gateway : names(RoleKind.GATEWAY)) {
             start(gateway);

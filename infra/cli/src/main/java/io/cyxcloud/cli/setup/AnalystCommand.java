@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.setup;
 
+import io.cyxcloud.cli.dev.DevPorts;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.events.topic.TopicPrefix;
@@ -12,6 +13,7 @@ import io.cyxcloud.server.machine.core.DiskEntry;
 import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.pki.PemFiles;
+import io.cyxcloud.server.schemas.SchemaCatalog;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -91,16 +93,32 @@ final class AnalystCommand implements Callable<Integer> {
         out.printf(
                 """
                 # Read-only access to the event log for %s
+                # Schema registry: %s
                 bootstrap.servers=%s
                 group.id=%s
                 isolation.level=read_committed
                 security.protocol=SSL
                 ssl.endpoint.identification.algorithm=https
                 """,
-                analyst, bootstrap, TopicPrefix.add(LogPermissions.ANALYST_GROUP + name));
+                analyst,
+                consoleUrl(authority) + SchemaCatalog.REGISTRY_PATH,
+                bootstrap,
+                TopicPrefix.add(LogPermissions.ANALYST_GROUP + name));
         out.print(format == Format.KCAT ? librdkafka(files) : java(files));
         out.flush();
         return 0;
+    }
+
+    /** Returns a placeholder for the host of a cluster that does not run on this machine. */
+    private String consoleUrl(AuthorityAccess authority) {
+        return authority
+                .server()
+                .map(server -> server.info().console())
+                .or(() ->
+                        DevPorts.read(broker.data())
+                                .filter(_ -> dir == null)
+                                .map(ports -> "http://127.0.0.1:" + ports.console()))
+                .orElseGet(() -> "http://CONSOLE_HOST:" + broker.load("pki").console().port());
     }
 
     private static Path absolute(Path path) {

@@ -21,6 +21,7 @@ import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.metrics.ClusterMeters;
 import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.server.schemas.http.RegistryRoutes;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -65,6 +66,7 @@ final class ConsoleRole {
                                     tls == null ? null : tls.certificate(),
                                     config.gateway().region(),
                                     new ReportedClients(root.secret()))));
+            extensions.add(new RegistryRoutes());
             parts.add(
                     ConsoleServer.start(
                             config.console().host(),

@@ -13,6 +13,7 @@ import io.cyxcloud.placement.projection.core.Table;
 import io.cyxcloud.testkit.Seeds;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -244,6 +245,51 @@ class ProjectedTablesTest {
             assertThat(tables.query("select request_id from access_log")).hasSize(later);
             assertThat(tables.query(since(beforeMs))).hasSize(later);
         }
+    }
+
+    /**
+     * Each chunk has its only shard in one datacenter, and only three of them hold committed data.
+     */
+    @Test
+    void exampleQueriesCountOnlyCommittedChunks() throws SQLException, IOException {
+        try (TestSchema schema = new TestSchema(LocalPostgres.jdbcUrl(port))) {
+            var _ =
+                    schema.query(
+                            """
+                            with written (stream, chunk_index, health) as (values
+                                ('object', 0, 'complete'), ('object', 1, 'below quorum'), ('part', 0, 'complete'),
+                                ('failed', 0, 'complete'), ('failed', 1, 'writing'), ('failed', 2, 'lost'),
+                                ('failed', 3, null), ('object', 262144, 'writing'), ('object', 262145, null),
+                                ('object', 524288, 'released')),
+                            n as (insert into nodes (node, datacenter, health) values ('n', 'dc', 'healthy')),
+                            c as (insert into chunks (stream_id, chunk_index, health, data_shards, parity_shards)
+                                select md5(stream)::uuid, chunk_index, health, 1, 0 from written),
+                            s as (insert into shards (stream_id, chunk_index, shard_index, node)
+                                select md5(stream)::uuid, chunk_index, 0, 'n' from written),
+                            b as (insert into buckets (bucket_id, name) values (md5('b')::uuid, 'b')),
+                            p as (insert into upload_parts (upload_id, part_number, streams)
+                                values (md5('u')::uuid, 1, array[md5('part')::uuid]))
+                            insert into objects
+                                (object_id, sequence, bucket_id, key, version_id, delete_marker, size_bytes, streams)
+                            select md5(key)::uuid, 0, md5('b')::uuid, key, 'null', false, 1, array[md5('object')::uuid]
+                            from (values ('original'), ('copy')) keys (key)
+                            returning key
+                            """);
+            assertThat(schema.query(example("health || ' ' || chunks", "-- Redundancy")))
+                    .containsExactlyInAnyOrder("complete 2", "below quorum 1");
+            assertThat(schema.query(example("chunks_lost_with_it", "-- Datacenters")))
+                    .containsExactly("3");
+            assertThat(schema.query(example("count(*)", "-- Object locations")))
+                    .containsExactly("4");
+        }
+    }
+
+    /** Returns a query that selects from the example whose comment starts with the title. */
+    private static String example(String select, String title) throws IOException {
+        String all = Files.readString(Path.of("../../infra/dist/deploy/analytics/queries.sql"));
+        int start = all.indexOf(title);
+        return "select %s from (%s) example"
+                .formatted(select, all.substring(start, all.indexOf(";\n", start)));
     }
 
     private static String since(long timeMs) {

@@ -11,10 +11,15 @@ import io.cyxcloud.events.bucket.LifecycleFilter;
 import io.cyxcloud.events.bucket.LifecycleRule;
 import io.cyxcloud.events.bucket.LifecycleRule.OnDate;
 import io.cyxcloud.events.bucket.TransitionMinimum;
+import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.query.ListQuery;
+import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.client.LifecycleDocument;
 import io.cyxcloud.placement.client.RoutedMetadata;
 import io.cyxcloud.placement.model.SimulatedPlacement;
@@ -22,6 +27,8 @@ import io.cyxcloud.placement.object.core.Given;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 class LifecycleSweepTest {
@@ -47,10 +54,25 @@ class LifecycleSweepTest {
                                         Given.version(i, 1),
                                         new Always()));
             }
+            List<Object> sent = new CopyOnWriteArrayList<>();
+            CommandLog log =
+                    new CommandLog() {
+                        @Override
+                        public <T> CompletableFuture<LogPosition> append(
+                                Topic<T> topic, int partition, byte[] key, T value) {
+                            sent.add(value);
+                            return placement.append(topic, partition, key, value);
+                        }
+
+                        @Override
+                        public int partitionCount(Topic<?> topic) {
+                            return placement.partitionCount(topic);
+                        }
+                    };
             try (LifecycleSweep _ =
                     LifecycleSweep.start(
                             placement.served(),
-                            placement,
+                            log,
                             System::currentTimeMillis,
                             Duration.ofMillis(10))) {
                 var _ = metadata.execute(lifecycle());
@@ -60,6 +82,13 @@ class LifecycleSweepTest {
                 assertThat(metadata.list(all).entries())
                         .hasSize(OBJECTS / 2)
                         .allMatch(object -> object.key().startsWith("kept/"));
+                assertThat(sent)
+                        .filteredOn(ExpireVersion.class::isInstance)
+                        .isNotEmpty()
+                        .allMatch(command ->
+                                ((ExpireVersion) command)
+                                        .origin()
+                                        .equals(RequestOrigin.system("lifecycle", "b")));
             }
         }
     }

@@ -10,6 +10,7 @@ import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,8 @@ import org.slf4j.LoggerFactory;
 public final class SchemaSection {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaSection.class);
 
+    private static final Duration PUBLISH_WAIT_MAX = Duration.ofSeconds(10);
+
     private SchemaSection() {}
 
     /** Installs the schema sources for this process. */
@@ -35,6 +38,33 @@ public final class SchemaSection {
         sources.add(new LoggedSchemas(kafka));
         registry(config.schema()).ifPresent(sources::add);
         SchemaBundle.events().setFallbackSources(sources);
+    }
+
+    /**
+     * Starts appending this version's schemas to the log, so that startup does not wait for it.
+     * Only a process with an operator's permissions can do so. After a failure, the next start
+     * retries.
+     *
+     * @return waits for the end when it is closed
+     */
+    public static AutoCloseable startPublishingToLog(CyxConfig.Kafka config) {
+        LoggedSchemas logged = new LoggedSchemas(BrokerLink.access(config));
+        Thread thread =
+                Thread.ofPlatform()
+                        .name("schema-publisher")
+                        .daemon()
+                        .start(() -> {
+                            try {
+                                LOG.info(
+                                        "published {} new schemas to the log",
+                                        logged.publish(SchemaBundle.events()));
+                            } catch (RuntimeException e) {
+                                LOG.warn(
+                                        "could not publish this version's schemas to the log; 'cyxcloud topics create' retries: {}",
+                                        e.getMessage());
+                            }
+                        });
+        return () -> thread.join(PUBLISH_WAIT_MAX);
     }
 
     private static Optional<SchemaRegistry> registry(CyxConfig.Schema config) {

@@ -13,6 +13,7 @@ import java.util.List;
  *     same pid; 0 if unknown
  * @param localAddress the IP address at which this machine reaches the server
  * @param endpoint the S3 endpoint's URL
+ * @param console the console's URL for other machines
  * @param directories the absolute paths of its disks
  */
 public record ServerInfo(
@@ -21,6 +22,7 @@ public record ServerInfo(
         long startedAtMs,
         String localAddress,
         String endpoint,
+        String console,
         List<String> directories) {
     /** Start times derive from the boot time, which moves when the clock is adjusted. */
     private static final long START_TOLERANCE_MS = 60_000;
@@ -34,10 +36,17 @@ public record ServerInfo(
             MachineIdentity machine,
             String localAddress,
             String endpoint,
+            String console,
             List<String> directories) {
         ProcessHandle self = ProcessHandle.current();
         return new ServerInfo(
-                machine, self.pid(), startedAtMs(self), localAddress, endpoint, directories);
+                machine,
+                self.pid(),
+                startedAtMs(self),
+                localAddress,
+                endpoint,
+                console,
+                directories);
     }
 
     /** Returns whether the process still exists. */
@@ -59,6 +68,7 @@ public record ServerInfo(
                 fields.required("startedAtMs").asLong(),
                 fields.required("localAddress").asText(),
                 fields.required("endpoint").asText(),
+                fields.path("console").asText(),
                 directories);
     }
 

@@ -9,6 +9,7 @@ import io.cyxcloud.placement.selection.core.Protection;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.config.sections.SchemaSection;
 import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.erasure.StorePurgeAgent;
@@ -162,6 +163,7 @@ public final class Machine implements AutoCloseable {
         try (BrokerLink broker = new BrokerLink(shared.kafka(), startup)) {
             var _ = broker.createTopics();
         }
+        var _ = logUsers.add(SchemaSection.startPublishingToLog(shared.kafka()));
         // A drain can remove all brokers that the configuration lists now.
         Supplier<String> brokers = () -> LogReplicas.bootstrapServers(roster());
         ProcessContext connected =
@@ -370,6 +372,7 @@ public final class Machine implements AutoCloseable {
                                         scheme(),
                                         gatewayHost.equals("0.0.0.0") ? local : gatewayHost,
                                         config.gateway().port()),
+                                consoleUrl(),
                                 files.disks().directories().stream().map(Path::toString).toList()));
     }
 

@@ -20,7 +20,14 @@ class ServerInfoTest {
     void commandsReadWhatTheServerWrote(@TempDir Path directory) throws IOException {
         RunDirectory run = new RunDirectory(directory);
         var server =
-                new ServerInfo(MACHINE, 7, 1L << 41, "::1", "http://[::1]:9", List.of("/a", "/b"));
+                new ServerInfo(
+                        MACHINE,
+                        7,
+                        1L << 41,
+                        "::1",
+                        "http://[::1]:9",
+                        "http://h:8",
+                        List.of("/a", "/b"));
 
         run.announce(server);
         new DiskLabel(1, MACHINE, 2, new UUID(6, 7)).write(directory);

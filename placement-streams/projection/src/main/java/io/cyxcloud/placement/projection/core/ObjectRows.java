@@ -115,7 +115,8 @@ final class ObjectRows {
                             Tables.UPLOAD_ID.is(committed.upload().value()),
                             Tables.PART_NUMBER.is(committed.part().number()),
                             Tables.SIZE_BYTES.is(committed.part().sizeBytes()),
-                            Tables.MODIFIED_AT.is(committed.part().modifiedMs()));
+                            Tables.MODIFIED_AT.is(committed.part().modifiedMs()),
+                            Tables.STREAMS.is(streams(new Streamed(committed.part().streams()))));
             case UploadCompleted completed -> deleteUpload(completed.upload(), out);
             case UploadAborted aborted -> deleteUpload(aborted.upload(), out);
             case ObjectErased _, BucketFenced _, BucketUnfenced _, BucketRulesApplied _ -> {}
@@ -145,7 +146,10 @@ final class ObjectRows {
                 Tables.RETAINED_UNTIL.is(until(version.retention(), version.modifiedMs())),
                 Tables.EVENT_HOLD.is(isHeld(version.retention())),
                 Tables.LEGAL_HOLD.is(version.legalHold()),
-                Tables.STREAMS.is(streams(version.body())));
+                Tables.STREAMS.is(streams(version.body())),
+                Tables.PRINCIPAL.is(event.origin().principal()),
+                Tables.SOURCE_ADDRESS.is(event.origin().sourceAddress()),
+                Tables.REQUEST_ID.is(event.origin().requestId()));
     }
 
     private static void markerCreated(DeleteMarkerCreated event, RowChanges out) {
@@ -160,7 +164,10 @@ final class ObjectRows {
                 name(event.sequence(), event.version(), event.nullVersion()),
                 Tables.DELETE_MARKER.is(true),
                 Tables.SIZE_BYTES.is(0L),
-                Tables.MODIFIED_AT.is(event.atMs()));
+                Tables.MODIFIED_AT.is(event.atMs()),
+                Tables.PRINCIPAL.is(event.origin().principal()),
+                Tables.SOURCE_ADDRESS.is(event.origin().sourceAddress()),
+                Tables.REQUEST_ID.is(event.origin().requestId()));
     }
 
     /**

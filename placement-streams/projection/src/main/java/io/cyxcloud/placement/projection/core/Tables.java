@@ -52,6 +52,7 @@ public final class Tables {
     static final Column<Boolean> EVENT_HOLD = Column.bool("event_hold");
     static final Column<Boolean> LEGAL_HOLD = Column.bool("legal_hold");
     static final Column<List<UUID>> STREAMS = Column.uuids("streams");
+    static final Column<String> PRINCIPAL = Column.text("principal");
 
     static final Column<UUID> UPLOAD_ID = Column.uuid("upload_id");
     static final Column<Long> STARTED_AT = Column.time("started_at");
@@ -146,11 +147,19 @@ public final class Tables {
                     RETAINED_UNTIL,
                     EVENT_HOLD,
                     LEGAL_HOLD,
-                    STREAMS);
+                    STREAMS,
+                    PRINCIPAL,
+                    SOURCE_ADDRESS,
+                    REQUEST_ID);
     public static final Table UPLOADS =
             table("uploads", List.of(UPLOAD_ID), BUCKET_ID, KEY, STORAGE_CLASS, STARTED_AT);
     public static final Table UPLOAD_PARTS =
-            table("upload_parts", List.of(UPLOAD_ID, PART_NUMBER), SIZE_BYTES, MODIFIED_AT);
+            table(
+                    "upload_parts",
+                    List.of(UPLOAD_ID, PART_NUMBER),
+                    SIZE_BYTES,
+                    MODIFIED_AT,
+                    STREAMS);
     public static final Table CHUNKS =
             table(
                     "chunks",
