@@ -35,6 +35,7 @@
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-jdk</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-base</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 
   <build>

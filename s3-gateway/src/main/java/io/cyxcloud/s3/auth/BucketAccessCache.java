@@ -43,7 +43,8 @@ public final class BucketAccessCache {
         cache.invalidate(bucket);
     }
 
-    private static BucketAccess read(Metadata metadata, BucketRow bucket) {
+    /** Reads the bucket's current access rules, bypassing the cache. */
+    public static BucketAccess read(Metadata metadata, BucketRow bucket) {
         BucketPolicy policy =
                 metadata.setting(bucket.name(), BucketSetting.POLICY)
                         .map(row -> BucketPolicy.parse(row.document().toArray(), bucket.name()))

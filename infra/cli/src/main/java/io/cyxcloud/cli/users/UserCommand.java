@@ -1,19 +1,17 @@
 package io.cyxcloud.cli.users;
 
+import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.QuotaOptions;
-import io.cyxcloud.events.identity.IdentityCommand;
-import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
-import io.cyxcloud.events.identity.IdentityCommand.DeleteUser;
-import io.cyxcloud.events.identity.IdentityCommand.SetUserQuota;
-import io.cyxcloud.events.identity.UserRow;
+import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.value.Quota;
-import io.cyxcloud.s3.identity.AccessKeyPair;
-import io.cyxcloud.server.admin.identity.UserRegistry;
+import io.cyxcloud.server.admin.api.AdminClient;
+import io.cyxcloud.server.admin.identity.PolicyApi;
+import io.cyxcloud.server.admin.identity.UserApi;
 import io.cyxcloud.server.config.ByteSize;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,10 +34,9 @@ public final class UserCommand {
             name = "create",
             description = "Create a user.",
             footer =
-                    "A new user has no access key. Create one with 'cyxcloud user key create"
-                            + " NAME'.")
+                    "Without --key, the user has no access key. 'cyxcloud user key create NAME' adds one.")
     int create(
-            @Mixin UserOptions users,
+            @Mixin AdminOptions admin,
             @Parameters(
                             paramLabel = "NAME",
                             description = "User name: 1 to 64 letters, digits or any of +=,.@_-")
@@ -48,30 +45,64 @@ public final class UserCommand {
                             names = "--display-name",
                             paramLabel = "TEXT",
                             description = "Display name in S3 responses. Default: NAME.")
-                    @Nullable String displayName)
+                    @Nullable String displayName,
+            @Option(
+                            names = "--policy",
+                            paramLabel = "POLICY",
+                            description =
+                                    "Policy to attach, such as read-only or read-write:BUCKET. Repeatable.")
+                    @Nullable List<String> policies,
+            @Option(
+                            names = "--key",
+                            description = "Also create an access key. Implied by --access-key.")
+                    boolean withKey,
+            @Mixin KeyPairOptions pair)
             throws InterruptedException, IOException {
-        var _ =
-                users.execute(
-                        new CreateUser(
-                                UserOptions.commandId(),
-                                name,
-                                displayName == null ? name : displayName,
-                                AccessKeyPair.newId(),
-                                System.currentTimeMillis()));
-        print(
-                "created %s; 'cyxcloud user key create %s' gives it an access key"
-                        .formatted(name, name));
+        UserApi.NewKey key = pair.request(name);
+        boolean hasKey = withKey || key.accessKey() != null;
+        try (AdminClient client = admin.open("user create")) {
+            var _ = client.call(UserApi.CREATE, new UserApi.NewUser(name, displayName));
+            try {
+                for (String policy : policies == null ? List.<String>of() : policies) {
+                    var _ =
+                            client.call(
+                                    PolicyApi.of(EntityKind.USER).attach(),
+                                    new PolicyApi.Binding(name, policy));
+                }
+                if (hasKey) {
+                    UserKeyCommand.show(spec, client.call(UserApi.CREATE_KEY, key), key, false);
+                } else {
+                    print(
+                            "created %s; 'cyxcloud user key create %s' gives it an access key"
+                                    .formatted(name, name));
+                }
+            } catch (OperatorException e) {
+                throw new OperatorException(
+                        "created %s, but %s. Continue with 'cyxcloud user policy attach' and 'cyxcloud user key create'"
+                                .formatted(name, e.getMessage()),
+                        e);
+            }
+        }
         return 0;
     }
 
     @Command(name = "list", description = "List the users.")
     int list(
-            @Mixin UserOptions options,
+            @Mixin AdminOptions admin,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException, IOException {
-        List<UserRow> users = options.withRegistry(UserRegistry::users);
+        List<UserApi.User> users = new ArrayList<>();
+        try (AdminClient client = admin.open("user list")) {
+            String after = null;
+            do {
+                UserApi.UserPage page =
+                        client.call(UserApi.LIST, new UserApi.UserQuery(null, after, 0));
+                users.addAll(page.users());
+                after = page.next();
+            } while (after != null);
+        }
         PrintWriter out = spec.commandLine().getOut();
-        out.print(json ? EventJson.lines(users) : UserReport.users(users));
+        out.print(json ? UserReport.json(users) : UserReport.users(users));
         out.flush();
         return 0;
     }
@@ -81,12 +112,10 @@ public final class UserCommand {
             description = "Delete a user that has no access keys, policies or groups.",
             footer = "The user's buckets are kept. The root key can access and delete them.")
     int delete(
-            @Mixin UserOptions users,
+            @Mixin AdminOptions admin,
             @Parameters(paramLabel = "NAME", description = "User name.") String name)
             throws InterruptedException, IOException {
-        UserRow user =
-                users.execute(
-                        new DeleteUser(UserOptions.commandId(), name, System.currentTimeMillis()));
+        UserApi.User user = admin.call(UserApi.DELETE, new UserApi.Name(name));
         print("deleted %s; buckets of owner %s stay".formatted(name, user.ownerId()));
         return 0;
     }
@@ -96,7 +125,7 @@ public final class UserCommand {
             description = "Show or set the quota for all of a user's buckets combined.",
             footer = "Gateways apply the change within seconds. Existing data is not affected.")
     int quota(
-            @Mixin UserOptions users,
+            @Mixin AdminOptions admin,
             @Parameters(paramLabel = "NAME", description = "User name.") String name,
             @Mixin QuotaOptions options,
             @Option(
@@ -110,38 +139,28 @@ public final class UserCommand {
         if (buckets != null && buckets < 0) {
             throw new OperatorException("--buckets " + buckets + ": expected 0 or more");
         }
-        UserRow user =
-                users.withRegistry(registry -> {
-                    UserRow before =
-                            registry.users().stream()
-                                    .filter(one -> one.name().equals(name))
-                                    .findFirst()
-                                    .orElseThrow(() ->
-                                            new OperatorException("there is no user " + name));
-                    Quota stored = options.applyTo(before.quota());
-                    Quota quota =
-                            buckets == null
-                                    ? stored
-                                    : new Quota(
-                                            stored.sizeBytesMax(),
-                                            stored.objectCountMax(),
-                                            buckets);
-                    return quota.equals(before.quota())
-                            ? before
-                            : UserOptions.execute(
-                                    registry,
-                                    new SetUserQuota(
-                                            UserOptions.commandId(),
-                                            name,
-                                            quota,
-                                            System.currentTimeMillis()));
-                });
-        long limit = user.quota().bucketCountMax();
+        Quota quota;
+        try (AdminClient client = admin.open("user quota")) {
+            UserApi.UserQuota before = client.call(UserApi.GET, new UserApi.Name(name)).quota();
+            quota =
+                    options.applyTo(
+                            new Quota(
+                                    before.sizeBytesMax(),
+                                    before.objectCountMax(),
+                                    buckets == null ? before.bucketCountMax() : buckets));
+            UserApi.UserQuota after =
+                    new UserApi.UserQuota(
+                            quota.sizeBytesMax(), quota.objectCountMax(), quota.bucketCountMax());
+            if (!after.equals(before)) {
+                var _ = client.call(UserApi.SET_QUOTA, new UserApi.QuotaChange(name, after));
+            }
+        }
+        long limit = quota.bucketCountMax();
         print(
                 "%s: %s; bucket limit: %s"
                         .formatted(
                                 name,
-                                QuotaOptions.text(user.quota()),
+                                QuotaOptions.text(quota),
                                 limit == 0 ? "default" : Long.toString(limit)));
         return 0;
     }
@@ -153,7 +172,7 @@ public final class UserCommand {
                     "At the limit, only removals are accepted. Every gateway reads this log when it"
                             + " starts, and every checkpoint contains it.")
     int logLimit(
-            @Mixin UserOptions users,
+            @Mixin AdminOptions admin,
             @Parameters(paramLabel = "SIZE", description = "New limit. It is 256MiB at first.")
                     String size)
             throws InterruptedException, IOException {
@@ -163,7 +182,7 @@ public final class UserCommand {
         } catch (IllegalArgumentException e) {
             throw new OperatorException(size + ": " + e.getMessage(), e);
         }
-        users.change(new IdentityCommand.SetEventLimit(UserOptions.commandId(), limit.bytes()));
+        var _ = admin.call(UserApi.SET_LOG_LIMIT, new UserApi.LogLimit(limit.bytes()));
         print("the log of IAM changes is limited to " + limit);
         return 0;
     }

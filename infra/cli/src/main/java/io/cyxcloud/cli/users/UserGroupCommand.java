@@ -1,13 +1,8 @@
 package io.cyxcloud.cli.users;
 
-import io.cyxcloud.cli.users.UserReport.GroupRow;
-import io.cyxcloud.events.identity.Entity;
-import io.cyxcloud.events.identity.EntityKind;
-import io.cyxcloud.events.identity.IdentityCommand.CreateEntity;
-import io.cyxcloud.events.identity.IdentityCommand.DeleteEntity;
-import io.cyxcloud.events.identity.IdentityCommand.SetMembership;
-import io.cyxcloud.s3.identity.AccessKeyPair;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.cli.options.AdminOptions;
+import io.cyxcloud.server.admin.api.None;
+import io.cyxcloud.server.admin.identity.UserApi;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -36,70 +31,52 @@ public final class UserGroupCommand {
             footer =
                     "Grant permissions to its members with 'cyxcloud user policy set --group GROUP"
                             + " ...'.")
-    int create(@Mixin UserOptions users, @Mixin GroupParameter group)
+    int create(@Mixin AdminOptions admin, @Mixin GroupParameter group)
             throws InterruptedException, IOException {
-        users.change(
-                new CreateEntity(
-                        UserOptions.commandId(),
-                        Entity.group(group.name),
-                        AccessKeyPair.newId(),
-                        "",
-                        "",
-                        System.currentTimeMillis()));
+        var _ = admin.call(UserApi.CREATE_GROUP, new UserApi.Name(group.name));
         return print("created group %s%n".formatted(group.name));
     }
 
     @Command(name = "delete", description = "Delete a group that has no members or policies.")
-    int delete(@Mixin UserOptions users, @Mixin GroupParameter group)
+    int delete(@Mixin AdminOptions admin, @Mixin GroupParameter group)
             throws InterruptedException, IOException {
-        users.change(
-                new DeleteEntity(
-                        UserOptions.commandId(),
-                        Entity.group(group.name),
-                        System.currentTimeMillis()));
+        var _ = admin.call(UserApi.DELETE_GROUP, new UserApi.Name(group.name));
         return print("deleted group %s%n".formatted(group.name));
     }
 
     @Command(name = "list", description = "List the groups and their members.")
     int list(
-            @Mixin UserOptions users,
+            @Mixin AdminOptions admin,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException, IOException {
-        List<GroupRow> groups =
-                users.withRegistry(registry ->
-                        UserReport.groups(
-                                registry.entities(EntityKind.GROUP),
-                                registry.entities(EntityKind.USER)));
-        return print(json ? EventJson.lines(groups) : UserReport.table(groups));
+        List<UserApi.Group> groups = admin.call(UserApi.LIST_GROUPS, None.VALUE).groups();
+        return print(json ? UserReport.json(groups) : UserReport.table(groups));
     }
 
     @Command(name = "add", description = "Add a user to a group.")
     int add(
-            @Mixin UserOptions users,
+            @Mixin AdminOptions admin,
             @Mixin GroupParameter group,
             @Parameters(index = "1", paramLabel = "NAME", description = "User name.") String name)
             throws InterruptedException, IOException {
-        return change(users, group, name, true);
+        return change(admin, group, name, true);
     }
 
     @Command(name = "remove", description = "Remove a user from a group.")
     int remove(
-            @Mixin UserOptions users,
+            @Mixin AdminOptions admin,
             @Mixin GroupParameter group,
             @Parameters(index = "1", paramLabel = "NAME", description = "User name.") String name)
             throws InterruptedException, IOException {
-        return change(users, group, name, false);
+        return change(admin, group, name, false);
     }
 
-    private int change(UserOptions users, GroupParameter group, String name, boolean member)
+    private int change(AdminOptions admin, GroupParameter group, String name, boolean member)
             throws InterruptedException, IOException {
-        users.change(
-                new SetMembership(
-                        UserOptions.commandId(),
-                        name,
-                        group.name,
-                        member,
-                        System.currentTimeMillis()));
+        var _ =
+                admin.call(
+                        member ? UserApi.ADD_MEMBER : UserApi.REMOVE_MEMBER,
+                        new UserApi.Membership(group.name, name));
         return print(
                 "%s is %s group %s; takes effect within seconds%n"
                         .formatted(name, member ? "in" : "no longer in", group.name));

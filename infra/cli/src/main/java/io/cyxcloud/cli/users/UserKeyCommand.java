@@ -1,19 +1,11 @@
 package io.cyxcloud.cli.users;
 
+import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.events.identity.AccessKeyStatus;
-import io.cyxcloud.events.identity.IdentityCommand;
-import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
-import io.cyxcloud.events.identity.IdentityCommand.DeleteAccessKey;
-import io.cyxcloud.events.identity.IdentityCommand.SetAccessKeyStatus;
-import io.cyxcloud.events.identity.IdentityRejection;
-import io.cyxcloud.events.identity.IdentityReply.IdentityRejected;
-import io.cyxcloud.events.identity.UserRow;
-import io.cyxcloud.s3.identity.AccessKeyPair;
-import io.cyxcloud.server.admin.identity.UserRegistry;
-import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.server.admin.identity.UserApi;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,68 +23,56 @@ public final class UserKeyCommand {
             name = "create",
             description = "Create an access key for a user. The secret is shown only once.")
     int create(
-            @Mixin UserOptions users,
+            @Mixin AdminOptions admin,
             @Parameters(paramLabel = "NAME", description = "User name.") String name,
-            @Option(names = "--json", description = "Print a JSON object.") boolean json)
+            @Option(names = "--json", description = "Print a JSON object.") boolean json,
+            @Mixin KeyPairOptions pair)
             throws InterruptedException, IOException {
-        AccessKeyPair pair = AccessKeyPair.generate();
-        var _ =
-                users.withRegistry(registry ->
-                        UserOptions.execute(
-                                registry,
-                                new CreateAccessKey(
-                                        UserOptions.commandId(),
-                                        name,
-                                        pair.accessKey(),
-                                        registry.encryptSecret(pair),
-                                        System.currentTimeMillis())));
-        print(json ? UserReport.credentialsJson(pair) : UserReport.credentials(pair));
-        if (!json) {
-            PrintWriter err = spec.commandLine().getErr();
-            err.println("The secret is shown only once.");
-            err.flush();
-        }
+        UserApi.NewKey request = pair.request(name);
+        show(spec, admin.call(UserApi.CREATE_KEY, request), request, json);
         return 0;
     }
 
     @Command(name = "list", description = "List a user's access keys.")
     int list(
-            @Mixin UserOptions users,
+            @Mixin AdminOptions admin,
             @Parameters(paramLabel = "NAME", description = "User name.") String name,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException, IOException {
-        UserRow user =
-                users.withRegistry(UserRegistry::users).stream()
-                        .filter(row -> row.name().equals(name))
-                        .findFirst()
-                        .orElseThrow(() -> noSuchUser(name));
-        print(json ? EventJson.lines(user.keys()) : UserReport.keys(user));
+        List<UserApi.Key> keys = admin.call(UserApi.LIST_KEYS, new UserApi.Name(name)).keys();
+        print(json ? UserReport.json(keys) : UserReport.keys(keys));
         return 0;
     }
 
     @Command(
             name = "disable",
             description = "Disable an access key. Requests signed with it are rejected.")
-    int disable(@Mixin UserOptions users, @Mixin KeyParameter key)
+    int disable(@Mixin AdminOptions admin, @Mixin KeyParameter key)
             throws InterruptedException, IOException {
-        return change(users, key, "disabled", status(key, AccessKeyStatus.INACTIVE));
+        return report(
+                "disabled",
+                key,
+                admin.call(
+                        UserApi.UPDATE_KEY,
+                        new UserApi.KeyChange(key.accessKey, AccessKeyStatus.INACTIVE)));
     }
 
     @Command(name = "enable", description = "Enable a disabled access key.")
-    int enable(@Mixin UserOptions users, @Mixin KeyParameter key)
+    int enable(@Mixin AdminOptions admin, @Mixin KeyParameter key)
             throws InterruptedException, IOException {
-        return change(users, key, "enabled", status(key, AccessKeyStatus.ACTIVE));
+        return report(
+                "enabled",
+                key,
+                admin.call(
+                        UserApi.UPDATE_KEY,
+                        new UserApi.KeyChange(key.accessKey, AccessKeyStatus.ACTIVE)));
     }
 
     @Command(name = "delete", description = "Permanently delete an access key.")
-    int delete(@Mixin UserOptions users, @Mixin KeyParameter key)
+    int delete(@Mixin AdminOptions admin, @Mixin KeyParameter key)
             throws InterruptedException, IOException {
-        return change(
-                users,
-                key,
-                "deleted",
-                new DeleteAccessKey(
-                        UserOptions.commandId(), key.accessKey, System.currentTimeMillis()));
+        return report(
+                "deleted", key, admin.call(UserApi.DELETE_KEY, new UserApi.KeyId(key.accessKey)));
     }
 
     /** The access key argument. */
@@ -101,26 +81,27 @@ public final class UserKeyCommand {
         private String accessKey = "";
     }
 
-    private int change(
-            UserOptions users, KeyParameter key, String done, IdentityCommand.ForUser command)
-            throws InterruptedException, IOException {
-        UserRow user = users.execute(command);
+    private int report(String done, KeyParameter key, UserApi.Name user) {
         print(
                 "%s %s of %s; takes effect within seconds%n"
                         .formatted(done, key.accessKey, user.name()));
         return 0;
     }
 
-    private static IdentityCommand.ForUser status(KeyParameter key, AccessKeyStatus status) {
-        return new SetAccessKeyStatus(
-                UserOptions.commandId(), key.accessKey, status, System.currentTimeMillis());
-    }
-
-    private static OperatorException noSuchUser(String name) {
-        return new OperatorException(
-                UserReport.explain(
-                        new IdentityRejected(
-                                IdentityRejection.NO_SUCH_ENTITY, "there is no user " + name)));
+    /** Prints a new key pair. The text form omits a secret that the caller chose. */
+    static void show(
+            CommandSpec spec, UserApi.CreatedKey key, UserApi.NewKey request, boolean json) {
+        PrintWriter out = spec.commandLine().getOut();
+        if (json) {
+            out.print(UserReport.json(List.of(key)));
+        } else if (request.secret() != null) {
+            out.printf("created access key %s of %s%n", key.accessKey(), request.name());
+        } else {
+            out.print(UserReport.credentials(key));
+            spec.commandLine().getErr().println("The secret is shown only once.");
+            spec.commandLine().getErr().flush();
+        }
+        out.flush();
     }
 
     private void print(String text) {

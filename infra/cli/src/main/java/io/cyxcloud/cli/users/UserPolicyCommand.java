@@ -1,18 +1,18 @@
 package io.cyxcloud.cli.users;
 
-import io.cyxcloud.cli.users.UserReport.PolicyRow;
-import io.cyxcloud.events.identity.Entity;
-import io.cyxcloud.events.identity.IdentityCommand.SetInlinePolicy;
+import io.cyxcloud.cli.options.AdminOptions;
+import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.server.admin.api.None;
+import io.cyxcloud.server.admin.identity.PolicyApi;
+import io.cyxcloud.server.admin.identity.UserApi;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Manages the inline policies of users and groups. */
+/** Manages policies. */
 @Command(
         name = "policy",
         description = "Manage policies that grant access beyond a user's own buckets.")
@@ -28,25 +28,32 @@ import picocli.CommandLine.Spec;
 public final class UserPolicyCommand {
     @Spec private CommandSpec spec;
 
-    /** Arguments that select a user or a group. */
+    /** Arguments that select a user, group or role. */
     static final class EntityParameter {
         @Parameters(
                 index = "0",
                 paramLabel = "NAME",
-                description = "User name, or group name with --group.")
+                description = "User name, or the name of a group or role.")
         private String name = "";
 
         @Option(names = "--group", description = "Treat NAME as a group.")
         private boolean group;
 
-        Entity entity() {
-            return group ? Entity.group(name) : Entity.user(name);
+        @Option(names = "--role", description = "Treat NAME as a role.")
+        private boolean role;
+
+        PolicyApi.Holder api() {
+            if (group && role) {
+                throw new OperatorException("--group cannot be combined with --role");
+            }
+            return PolicyApi.of(
+                    group ? EntityKind.GROUP : role ? EntityKind.ROLE : EntityKind.USER);
         }
     }
 
     @Command(name = "set", description = "Add or replace a policy of a user or group.")
     int set(
-            @Mixin UserOptions users,
+            @Mixin AdminOptions admin,
             @Mixin EntityParameter target,
             @Parameters(index = "1", paramLabel = "POLICY", description = "Policy name.")
                     String policy,
@@ -56,47 +63,95 @@ public final class UserPolicyCommand {
                             description = "File that contains the policy in AWS IAM JSON format.")
                     Path file)
             throws InterruptedException, IOException {
-        return change(users, target, policy, read(file), "set");
+        var _ =
+                admin.call(
+                        target.api().put(), new PolicyApi.Inline(target.name, policy, read(file)));
+        return report("set", policy, target);
     }
 
     @Command(name = "delete", description = "Delete a policy of a user or group.")
     int delete(
-            @Mixin UserOptions users,
+            @Mixin AdminOptions admin,
             @Mixin EntityParameter target,
             @Parameters(index = "1", paramLabel = "POLICY", description = "Policy name.")
                     String policy)
             throws InterruptedException, IOException {
-        return change(users, target, policy, null, "deleted");
+        var _ = admin.call(target.api().delete(), new PolicyApi.Binding(target.name, policy));
+        return report("deleted", policy, target);
     }
 
     @Command(name = "list", description = "Show the policies of a user or a group.")
     int list(
-            @Mixin UserOptions users,
+            @Mixin AdminOptions admin,
             @Mixin EntityParameter target,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException, IOException {
-        List<PolicyRow> policies =
-                users.withRegistry(registry -> registry.entity(target.entity()))
-                        .map(UserReport::policies)
-                        .orElse(List.of());
-        print(json ? EventJson.lines(policies) : UserReport.text(policies));
+        List<PolicyApi.HeldPolicy> policies =
+                admin.call(target.api().list(), new UserApi.Name(target.name)).policies();
+        print(json ? UserReport.json(policies) : UserReport.text(policies));
         return 0;
     }
 
-    private int change(
-            UserOptions users,
-            EntityParameter target,
-            String policy,
-            @Nullable String document,
-            String done)
+    @Command(name = "attach", description = "Attach a built-in or managed policy.")
+    int attach(
+            @Mixin AdminOptions admin,
+            @Mixin EntityParameter target,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "POLICY",
+                            description = "Policy name, such as read-only or read-write:BUCKET.")
+                    String policy)
             throws InterruptedException, IOException {
-        users.change(
-                new SetInlinePolicy(
-                        UserOptions.commandId(),
-                        target.entity(),
-                        policy,
-                        document,
-                        System.currentTimeMillis()));
+        var _ = admin.call(target.api().attach(), new PolicyApi.Binding(target.name, policy));
+        return report("attached", policy, target);
+    }
+
+    @Command(name = "detach", description = "Detach a built-in or managed policy.")
+    int detach(
+            @Mixin AdminOptions admin,
+            @Mixin EntityParameter target,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "POLICY",
+                            description = "Policy name, such as read-only or read-write:BUCKET.")
+                    String policy)
+            throws InterruptedException, IOException {
+        var _ = admin.call(target.api().detach(), new PolicyApi.Binding(target.name, policy));
+        return report("detached", policy, target);
+    }
+
+    @Command(name = "catalog", description = "List the built-in and managed policies.")
+    int catalog(
+            @Mixin AdminOptions admin,
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
+            throws InterruptedException, IOException {
+        List<PolicyApi.Policy> policies = admin.call(PolicyApi.LIST, None.VALUE).policies();
+        print(json ? UserReport.json(policies) : UserReport.catalog(policies));
+        return 0;
+    }
+
+    @Command(
+            name = "check",
+            description = "Show whether a user may perform an S3 action. Exits with 1 if not.")
+    int check(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0", paramLabel = "NAME", description = "User name.") String name,
+            @Parameters(index = "1", paramLabel = "ACTION", description = "Such as s3:GetObject.")
+                    String action,
+            @Parameters(index = "2", paramLabel = "BUCKET[/KEY]", description = "Bucket or object.")
+                    String resource)
+            throws InterruptedException, IOException {
+        String[] parts = resource.replaceFirst("^s3://", "").split("/", 2);
+        PolicyApi.AccessResult result =
+                admin.call(
+                        PolicyApi.CHECK,
+                        new PolicyApi.AccessQuery(
+                                name, action, parts[0], parts.length > 1 ? parts[1] : null));
+        print("%s %s%n".formatted(result.allowed() ? "Allowed." : "Denied.", result.reason()));
+        return result.allowed() ? 0 : 1;
+    }
+
+    private int report(String done, String policy, EntityParameter target) {
         print("%s %s of %s; takes effect within seconds%n".formatted(done, policy, target.name));
         return 0;
     }

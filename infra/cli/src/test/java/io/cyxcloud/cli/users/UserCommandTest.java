@@ -3,16 +3,10 @@ package io.cyxcloud.cli.users;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.cli.CyxCloud;
-import io.cyxcloud.events.identity.AccessKeyRow;
 import io.cyxcloud.events.identity.AccessKeyStatus;
-import io.cyxcloud.events.identity.Entity;
-import io.cyxcloud.events.identity.EntityRow;
-import io.cyxcloud.events.identity.IdentityRejection;
-import io.cyxcloud.events.identity.IdentityReply.IdentityRejected;
-import io.cyxcloud.events.identity.InlinePolicy;
-import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.s3.identity.AccessKeyPair;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.server.admin.identity.PolicyApi;
+import io.cyxcloud.server.admin.identity.UserApi;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -20,17 +14,21 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 class UserCommandTest {
-    private static final UserRow ALICE =
-            new UserRow(
+    private static final List<UserApi.Key> KEYS =
+            List.of(
+                    new UserApi.Key(
+                            "CYXKEYAAAAAAAAAAAAAA", AccessKeyStatus.INACTIVE, 1_700_000_001_000L));
+    private static final UserApi.User ALICE =
+            new UserApi.User(
                     "alice",
                     "Alice A.",
                     "ab".repeat(32),
                     1_700_000_000_123L,
-                    List.of(
-                            new AccessKeyRow(
-                                    "CYXKEYAAAAAAAAAAAAAA",
-                                    AccessKeyStatus.INACTIVE,
-                                    1_700_000_001_000L)));
+                    KEYS,
+                    new UserApi.UserQuota(0, 0, 0),
+                    "arn",
+                    List.of(),
+                    List.of());
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -49,7 +47,7 @@ class UserCommandTest {
                 .last()
                 .asString()
                 .matches("alice +Alice A\\. +1 +2023-11-14T22:13:20Z +(ab){32}");
-        assertThat(UserReport.keys(ALICE).lines().toList())
+        assertThat(UserReport.keys(KEYS).lines().toList())
                 .hasSize(2)
                 .last()
                 .asString()
@@ -58,30 +56,27 @@ class UserCommandTest {
 
     @Test
     void printsOneLinePerPolicyAndGroup() {
-        EntityRow staff = EntityRow.of(Entity.group("staff"), "ab".repeat(32), "", "", 1);
-        EntityRow alice =
-                EntityRow.of(Entity.user("alice"), "ab".repeat(32), "", "", 1)
-                        .withInline(List.of(new InlinePolicy("own", "{}")))
-                        .withAttached(List.of("readers"))
-                        .withGroups(List.of("staff"));
-        var policies = UserReport.policies(alice);
+        var policies =
+                List.of(
+                        new PolicyApi.HeldPolicy("own", false, "{}"),
+                        new PolicyApi.HeldPolicy("readers", true, null));
         assertThat(UserReport.text(policies).lines())
                 .containsExactly("own {}", "readers (managed)");
-        assertThat(EventJson.lines(policies).lines())
+        assertThat(UserReport.json(policies).lines())
                 .contains("{\"policy\":\"readers\",\"managed\":true,\"document\":null}");
-        var groups = UserReport.groups(List.of(staff), List.of(alice));
+        var groups = List.of(new UserApi.Group("staff", 0, List.of("alice")));
         assertThat(UserReport.table(groups).lines().toList())
                 .hasSize(2)
                 .last()
                 .asString()
                 .matches("staff +0 +alice");
-        assertThat(EventJson.lines(groups))
+        assertThat(UserReport.json(groups))
                 .isEqualTo("{\"group\":\"staff\",\"policyCount\":0,\"members\":[\"alice\"]}\n");
     }
 
     @Test
     void printsOneJsonObjectPerLine() {
-        assertThat(EventJson.lines(List.of(ALICE, ALICE)).lines().toList())
+        assertThat(UserReport.json(List.of(ALICE, ALICE)).lines().toList())
                 .hasSize(2)
                 .first()
                 .asString()
@@ -91,23 +86,16 @@ class UserCommandTest {
     }
 
     @Test
-    void explainsEveryRejectionInOneLine() {
-        for (IdentityRejection reason : IdentityRejection.values()) {
-            assertThat(UserReport.explain(new IdentityRejected(reason, "alice has 2 keys")))
-                    .startsWith("alice has 2 keys")
-                    .doesNotContain("\n");
-        }
-    }
-
-    @Test
     void keyPairRevealsSecretOnlyInCredentialsOutput() {
         AccessKeyPair pair = AccessKeyPair.generate();
         assertThat(pair.accessKey()).matches("[A-Z2-7]{20}");
         assertThat(pair.secret()).matches("[A-Za-z0-9]{40}");
         assertThat(pair).isNotEqualTo(AccessKeyPair.generate());
         assertThat(pair.toString()).contains(pair.accessKey()).doesNotContain(pair.secret());
-        assertThat(UserReport.credentials(pair)).contains(pair.accessKey()).contains(pair.secret());
-        assertThat(UserReport.credentialsJson(pair)).contains("\"" + pair.secret() + "\"");
+        var key = new UserApi.CreatedKey(pair.accessKey(), pair.secret());
+        assertThat(key.toString()).doesNotContain(pair.secret());
+        assertThat(UserReport.credentials(key)).contains(pair.accessKey()).contains(pair.secret());
+        assertThat(UserReport.json(List.of(key))).contains("\"" + pair.secret() + "\"");
     }
 
     @Test

@@ -22,7 +22,12 @@ export const SECTIONS = [
   },
   {
     title: 'Identity', key: 'u', pages: [
-      // identity
+      {path: 'users', module: 'identity/users.js', name: 'users', tab: 'Users', needs: 'listUsers'},
+      {path: 'user', module: 'identity/users.js', name: 'user'},
+      {path: 'groups', module: 'identity/groups.js', name: 'groups', tab: 'Groups', needs: 'listGroups'},
+      {path: 'group', module: 'identity/groups.js', name: 'group', needs: 'listGroups'},
+      {path: 'policies', module: 'identity/policies.js', name: 'policies', tab: 'Policies', needs: 'listPolicies'},
+      {path: 'keys', module: 'identity/keys.js', name: 'ownKeys', tab: 'My access keys', needs: 'listOwnKeys'},
     ],
   },
   {

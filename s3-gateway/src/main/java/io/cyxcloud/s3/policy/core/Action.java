@@ -1,6 +1,8 @@
 package io.cyxcloud.s3.policy.core;
 
+import java.util.Arrays;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * The policy actions on buckets and objects: all those in AWS's service authorization reference for
@@ -158,6 +160,13 @@ public enum Action {
     /** Returns whether the action permits an as-of read. */
     public boolean readsHistory() {
         return this == GET_OBJECT_AS_OF || this == LIST_BUCKET_AS_OF;
+    }
+
+    /** Returns the action with this name, such as {@code s3:GetObject}, in any case. */
+    public static Optional<Action> named(String name) {
+        return Arrays.stream(values())
+                .filter(action -> action.lowerCase.equalsIgnoreCase(name))
+                .findFirst();
     }
 
     /** Returns the name used in policies, in lower case. */
