@@ -3,6 +3,8 @@ package io.cyxcloud.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.audit.AuditEvent;
+import io.cyxcloud.events.log.AuditLog;
 import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.SecretCipher;
@@ -29,6 +31,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -82,6 +86,7 @@ class IamIT {
     private S3Gateway gateway;
     private TokenIssuer issuer;
     private IamClient root;
+    private final List<AuditEvent> audited = new CopyOnWriteArrayList<>();
 
     @BeforeEach
     void start() throws IOException {
@@ -105,7 +110,15 @@ class IamIT {
                         new InlineBodies(master),
                         null,
                         RequestListener.none(),
-                        new IamDirectory(placement.identities(), secrets, identities),
+                        new IamDirectory(
+                                placement.identities(),
+                                secrets,
+                                identities,
+                                new AuditLog(
+                                        event ->
+                                                CompletableFuture.completedFuture(
+                                                        audited.add(event)),
+                                        System::currentTimeMillis)),
                         Probes.NONE);
         root = iam(ROOT.accessKey(), ROOT.secretKey());
     }
@@ -196,6 +209,31 @@ class IamIT {
         root.deleteUser(b -> b.userName("alice"));
         assertThatThrownBy(() -> root.getUser(b -> b.userName("alice")))
                 .isInstanceOf(NoSuchEntityException.class);
+    }
+
+    @Test
+    void changesAndDeniedChangesAreAuditedButReadsAreNot() {
+        AccessKey key = user("ann");
+        root.listUsers();
+        try (IamClient ann = iam(key.accessKeyId(), key.secretAccessKey())) {
+            rejected("AccessDenied", ann::listUsers);
+            rejected("AccessDenied", () -> ann.createUser(b -> b.userName("ben")));
+        }
+        assertThat(audited)
+                .map(event ->
+                        "%s %s %s"
+                                .formatted(
+                                        event.getClass().getSimpleName(),
+                                        event.call().principal(),
+                                        event.call().action()))
+                .containsExactly(
+                        "ChangeStarted root iam:CreateUser",
+                        "ChangeFinished root iam:CreateUser",
+                        "ChangeStarted root iam:CreateAccessKey",
+                        "ChangeFinished root iam:CreateAccessKey",
+                        "ChangeDenied ann iam:CreateUser");
+        assertThat(audited.getFirst()).extracting("request").isEqualTo("{\"UserName\":\"ann\"}");
+        assertThat(audited.toString()).doesNotContain(key.secretAccessKey());
     }
 
     @Test

@@ -29,7 +29,8 @@ public final class ArchivedTopics {
                     Topics.NOTIFICATIONS,
                     Topics.ACCESS_LOG,
                     Topics.USAGE_EVENTS,
-                    Topics.SETTLEMENT_EVENTS);
+                    Topics.SETTLEMENT_EVENTS,
+                    Topics.AUDIT);
 
     /** Small topics that billing, the packer and inventories fold from their first record. */
     private static final Set<Topic<?>> NEVER_EXPIRING =

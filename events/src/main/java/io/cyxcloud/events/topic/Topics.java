@@ -1,6 +1,7 @@
 package io.cyxcloud.events.topic;
 
 import io.cyxcloud.events.access.AccessRecord;
+import io.cyxcloud.events.audit.AuditEvent;
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.checkpoint.CheckpointEvent;
@@ -246,6 +247,14 @@ public final class Topics {
                     Partitioning.ONE,
                     TopicRetention.DAYS);
 
+    public static final Topic<AuditEvent> AUDIT =
+            new Topic<>(
+                    "cyx.audit",
+                    "administrative changes, their callers and outcomes",
+                    AuditEvent.class,
+                    Partitioning.ONE,
+                    TopicRetention.FOREVER);
+
     public static final List<Topic<?>> ALL =
             List.of(
                     BUCKET_COMMANDS,
@@ -273,7 +282,8 @@ public final class Topics {
                     SCHEMAS,
                     QUARANTINE,
                     LOG_INTEGRITY,
-                    ERASURES);
+                    ERASURES,
+                    AUDIT);
 
     /** High-volume topics, which tools show only on request. */
     public static final Set<Topic<?>> HIGH_VOLUME = Set.of(HEARTBEATS, ACCESS_LOG, CHECKPOINTS);

@@ -129,6 +129,9 @@ public final class IamApi implements AccountService {
                     "Could not find operation %s for version %s."
                             .formatted(action, form.required("Version")));
         }
+        IamAudit audit =
+                new IamAudit(
+                        directory.audit(), service.name(), form, caller, peer, context.requestId());
         IamCall call =
                 new IamCall(
                         service.name(),
@@ -137,8 +140,13 @@ public final class IamApi implements AccountService {
                         directory,
                         account,
                         new GlobalConditionValues(head, caller.requester(), peer, now),
-                        now);
-        return document(form, service, context, out -> service.operations().handle(call, out));
+                        now,
+                        audit);
+        return document(
+                form,
+                service,
+                context,
+                out -> audit.around(() -> service.operations().handle(call, out)));
     }
 
     private static String document(

@@ -37,7 +37,8 @@ record IamCall(
         IamDirectory directory,
         String account,
         ConditionValues values,
-        long nowMs) {
+        long nowMs,
+        IamAudit audit) {
     /**
      * Requires that the caller's policies allow the action on the resource. The root key is always
      * allowed.
@@ -141,6 +142,7 @@ record IamCall(
 
     /** Executes a command and throws if it is rejected. */
     IdentityReply execute(IdentityCommand command) {
+        audit.begin();
         IdentityReply reply = directory.execute(command);
         if (reply instanceof IdentityRejected rejected) {
             throw IamError.of(rejected.reason()).failure(rejected.detail());

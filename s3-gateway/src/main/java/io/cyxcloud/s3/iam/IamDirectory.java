@@ -7,6 +7,7 @@ import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.UserRow;
+import io.cyxcloud.events.log.AuditLog;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.placement.client.IdentityClient;
 import io.cyxcloud.s3.identity.AccessKeyPair;
@@ -24,7 +25,10 @@ import java.util.Optional;
  * @param webIdentities verifies tokens from external identity providers
  */
 public record IamDirectory(
-        IdentityClient identities, SecretCipher secrets, WebIdentities webIdentities) {
+        IdentityClient identities,
+        SecretCipher secrets,
+        WebIdentities webIdentities,
+        AuditLog audit) {
     IdentityReply execute(IdentityCommand command) {
         return identities.execute(command);
     }

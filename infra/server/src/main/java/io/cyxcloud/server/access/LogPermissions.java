@@ -81,6 +81,7 @@ public final class LogPermissions {
                             .write(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS)
                             .write(Topics.IDENTITY_COMMANDS, Topics.MEMBERSHIP_COMMANDS)
                             .write(Topics.PLACEMENTS, Topics.SHARD_EVENTS, Topics.ACCESS_LOG)
+                            .write(Topics.AUDIT)
                             .add(GROUP, Scope.EXACT, "cyx-packer", READ)
                             .add(GROUP, Scope.EXACT, "cyx-inventories", READ)
                             .add(GROUP, Scope.EXACT, "cyx-bucket-logs", READ)
@@ -115,7 +116,7 @@ public final class LogPermissions {
                             .read(Topics.CHUNK_EVENTS, Topics.STREAM_EVENTS)
                             .read(Topics.HEARTBEATS, Topics.NODE_EVENTS, Topics.CLUSTER_MAP)
                             .read(Topics.REPAIR_COMMANDS, Topics.REPAIR_EVENTS)
-                            .read(Topics.NOTIFICATIONS, Topics.ACCESS_LOG)
+                            .read(Topics.NOTIFICATIONS, Topics.ACCESS_LOG, Topics.AUDIT)
                             .read(Topics.USAGE_EVENTS, Topics.SETTLEMENT_EVENTS)
                             .add(TOPIC, Scope.EXTERNAL, "", READ)
                             .add(GROUP, Scope.OWN, ANALYST_GROUP, READ);

@@ -1,6 +1,7 @@
 package io.cyxcloud.server.roles;
 
 import io.cyxcloud.events.access.AccessRecord;
+import io.cyxcloud.events.log.AuditLog;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.DataPath;
@@ -218,7 +219,10 @@ final class GatewayRole {
                                 path.packedBodies(),
                                 listener,
                                 new IamDirectory(
-                                        identities, secrets, webIdentities(config.gateway())),
+                                        identities,
+                                        secrets,
+                                        webIdentities(config.gateway()),
+                                        AuditLog.of(context.foregroundLog())),
                                 probes(config, context.healthChecks(), metadata)));
         GatewayMeters.watch(parts.add(context.meters()), listening);
         GatewayMeters.watch(parts.add(context.meters()), path);

@@ -119,6 +119,16 @@ public record Credential(
                 false);
     }
 
+    /** Returns the name for people: a user name, a role and its session, or {@code root}. */
+    public String name() {
+        if (session != null && session.hasRole()) {
+            return session.federated()
+                    ? "oidc:" + session.name()
+                    : session.role() + "/" + session.name();
+        }
+        return userName.isEmpty() ? displayName : userName;
+    }
+
     /** Returns the principal for policy evaluation. */
     public Requester requester() {
         return new Requester(
@@ -132,6 +142,10 @@ public record Credential(
 
     /** Returns the principal's ARN, as STS reports it. */
     public String arn() {
+        if (session != null && session.federated()) {
+            return "arn:aws:sts::%s:federated-user/%s"
+                    .formatted(AccountId.of(ownerId), session.name());
+        }
         if (session != null && session.hasRole()) {
             return arn(ownerId, session.role(), session.name());
         }

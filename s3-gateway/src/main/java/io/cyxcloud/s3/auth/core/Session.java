@@ -10,6 +10,16 @@ package io.cyxcloud.s3.auth.core;
  * @param issuedMs when the session was created, Unix ms
  */
 public record Session(String role, String name, String sourceKey, long issuedMs) {
+    /**
+     * The role of all users who signed in by OpenID Connect. No role can be created with this name.
+     */
+    public static final String FEDERATED_ROLE = "oidc:user";
+
+    /** Returns whether the session's token, and not a role, names its policies. */
+    public boolean federated() {
+        return role.equals(FEDERATED_ROLE);
+    }
+
     public boolean hasRole() {
         return !role.isEmpty();
     }

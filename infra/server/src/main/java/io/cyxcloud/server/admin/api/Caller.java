@@ -2,7 +2,6 @@ package io.cyxcloud.server.admin.api;
 
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.s3.auth.core.Credential;
-import io.cyxcloud.s3.auth.core.Session;
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import io.cyxcloud.s3.policy.core.GlobalConditionValues;
 import io.cyxcloud.s3.protocol.core.Headers;
@@ -53,11 +52,7 @@ public record Caller(
 
     /** Returns the name for people: a user name, a role and its session, or {@code root}. */
     public String name() {
-        Session session = credential.session();
-        if (session != null && session.hasRole()) {
-            return session.role() + "/" + session.name();
-        }
-        return credential.userName().isEmpty() ? credential.displayName() : credential.userName();
+        return credential.name();
     }
 
     /** Returns the origin for the object commands that this request sends. */
