@@ -1,15 +1,13 @@
 package io.cyxcloud.cli.log;
 
-import io.cyxcloud.cli.options.BrokerOptions;
-import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
-import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.log.LogUnavailableException;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.checkpoint.CheckpointClient;
+import io.cyxcloud.cli.options.AdminOptions;
+import io.cyxcloud.server.admin.api.AdminClient;
+import io.cyxcloud.server.admin.api.None;
+import io.cyxcloud.server.admin.cluster.ClusterApi;
 import io.cyxcloud.server.error.OperatorException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,8 +28,10 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class CheckpointCommand implements Callable<Integer> {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
     @Spec private CommandSpec spec;
-    @Mixin private BrokerOptions broker;
+    @Mixin private AdminOptions options;
 
     @Option(
             names = "--truncate",
@@ -53,25 +53,36 @@ public final class CheckpointCommand implements Callable<Integer> {
     private String lastProgress = "";
 
     @Override
-    public Integer call() throws InterruptedException {
-        KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("log"));
-        try (CheckpointClient client = new CheckpointClient(kafka)) {
-            if (client.status().atMs() == 0) {
+    public Integer call() throws IOException, InterruptedException {
+        try (AdminClient client = options.open("log")) {
+            long earlierMs =
+                    client.call(ClusterApi.LOG, None.VALUE).log().path("reportedMs").asLong();
+            if (earlierMs == 0) {
                 progress("waiting for a metadata instance that runs with log.checkpoints=true");
             }
-            CheckpointStatus status =
-                    client.request(
-                            truncate,
-                            Duration.ofSeconds(timeoutSeconds),
-                            one ->
-                                    progress(
-                                            one.activity().isEmpty()
-                                                    ? one.failure()
-                                                    : one.activity()));
-            LogStatusCommand.print(spec, status, json);
-            return 0;
-        } catch (LogUnavailableException | KafkaException e) {
-            throw new OperatorException("cannot reach the brokers: " + e.getMessage(), e);
+            long endNs = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
+            long request =
+                    client.call(ClusterApi.CHECKPOINT, new ClusterApi.Checkpoint(truncate))
+                            .request();
+            String reason =
+                    "no metadata instance has responded; check that one runs with log.checkpoints=true";
+            while (System.nanoTime() - endNs < 0) {
+                ClusterApi.LogStatus status = client.call(ClusterApi.LOG, None.VALUE);
+                if (status.requestsDoneBefore() > request) {
+                    LogStatusCommand.print(spec, status, json);
+                    return 0;
+                }
+                if (status.log().path("reportedMs").asLong() != earlierMs) {
+                    String activity = status.log().path("activity").asText();
+                    String failure = status.log().path("failure").asText();
+                    progress(activity.isEmpty() ? failure : activity);
+                    reason = failure.isEmpty() ? "it is still in progress" : failure;
+                }
+                Thread.sleep(POLL_INTERVAL);
+            }
+            throw new OperatorException(
+                    "the checkpoint did not finish within %d s: %s. The request stays in effect; see 'cyxcloud log status'"
+                            .formatted(timeoutSeconds, reason));
         }
     }
 

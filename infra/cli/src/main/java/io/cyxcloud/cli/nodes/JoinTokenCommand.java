@@ -1,13 +1,11 @@
 package io.cyxcloud.cli.nodes;
 
-import io.cyxcloud.cli.options.ServerOptions;
+import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.events.file.DurableFiles;
-import io.cyxcloud.server.config.ConfigValue;
-import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.admin.cluster.ClusterApi;
 import io.cyxcloud.server.pki.PemFiles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,12 +39,12 @@ public final class JoinTokenCommand implements Callable<Integer> {
             description = "Write the token to a file with mode 600, for 'server --join @FILE'.")
     private @Nullable Path file;
 
-    @Mixin private ServerOptions server = new ServerOptions();
+    @Mixin private AdminOptions options = new AdminOptions();
 
     @Override
-    public Integer call() throws IOException {
-        Duration validity = validity();
-        String token = ServerOptions.admin(server.find()).invite(validity);
+    public Integer call() throws IOException, InterruptedException {
+        String token =
+                options.call(ClusterApi.JOIN_TOKEN, new ClusterApi.Invitation(expires)).token();
         if (file == null) {
             spec.commandLine().getOut().println(token);
         } else {
@@ -54,14 +52,5 @@ public final class JoinTokenCommand implements Callable<Integer> {
             PemFiles.writePrivate(file, token + "\n");
         }
         return 0;
-    }
-
-    private Duration validity() {
-        try {
-            return ConfigValue.duration(expires);
-        } catch (IllegalArgumentException e) {
-            throw new OperatorException(
-                    "--expires " + expires + ": expected a duration such as 10m or 1h", e);
-        }
     }
 }

@@ -1,21 +1,13 @@
 package io.cyxcloud.cli.nodes;
 
+import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.RoleOptions;
-import io.cyxcloud.events.node.MembershipCommand.CancelDrain;
-import io.cyxcloud.events.node.MembershipCommand.DrainNode;
-import io.cyxcloud.events.node.MembershipCommand.EndMaintenance;
-import io.cyxcloud.events.node.MembershipCommand.RemoveNode;
-import io.cyxcloud.events.node.MembershipCommand.ReplaceNode;
-import io.cyxcloud.events.node.MembershipCommand.StartMaintenance;
-import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.placement.client.ClusterView;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.admin.api.AdminClient;
+import io.cyxcloud.server.admin.api.None;
+import io.cyxcloud.server.admin.cluster.ClusterApi;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
 import io.cyxcloud.server.roles.RoleKind;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -38,8 +30,7 @@ import picocli.CommandLine.Spec;
 public final class NodeCommand implements Callable<Integer> {
     private static final int FAILED = 1;
 
-    /** Upper bound only: a watch normally ends when the drain does. */
-    private static final Duration WATCH_TIMEOUT = Duration.ofDays(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /** Twice the interval at which chunk partitions count the shards of a small node. */
     private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(5);
@@ -55,12 +46,14 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Command(name = "list", description = "List the nodes of the cluster and their states.")
     int list(
-            @Mixin NodeOptions options,
+            @Mixin AdminOptions options,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws InterruptedException {
-        try (ClusterView view = new ClusterView(BrokerLink.access(options.kafka()))) {
-            List<NodeInfo> nodes = NodeReport.members(view.map());
-            print(json ? EventJson.lines(nodes) : NodeReport.table(nodes));
+            throws IOException, InterruptedException {
+        ClusterApi.Rows nodes = options.call(ClusterApi.NODES, None.VALUE);
+        if (json) {
+            nodes.rows().forEach(node -> print(node + "\n"));
+        } else {
+            print(nodes.report());
         }
         return 0;
     }
@@ -69,38 +62,29 @@ public final class NodeCommand implements Callable<Integer> {
             name = "show",
             description = "Show a node and, if it is draining, the data that remains to be copied.")
     int show(
-            @Mixin NodeOptions options,
+            @Mixin AdminOptions options,
             @Parameters(paramLabel = "NODE", description = "Node id.") String name,
             @Option(names = "--json", description = "Print the node as a JSON object.")
                     boolean json)
-            throws InterruptedException {
-        CyxConfig.Kafka kafka = options.kafka();
-        NodeId id = NodeOptions.node(name);
-        NodeInfo node;
-        try (ClusterView view = new ClusterView(BrokerLink.access(kafka))) {
-            node =
-                    NodeReport.members(view.map()).stream()
-                            .filter(member -> member.id().equals(id))
-                            .findFirst()
-                            .orElseThrow(() ->
-                                    new OperatorException(
-                                            "unknown node "
-                                                    + id
-                                                    + ": run 'cyxcloud node list' to list the"
-                                                    + " nodes"));
-        }
-        print(json ? EventJson.lines(List.of(node)) : NodeReport.table(List.of(node)));
-        if (node.isDraining() && !json) {
-            try (DrainWatch watch = watch(kafka, id)) {
-                var _ =
-                        watch.follow(
-                                true,
-                                COUNT_TIMEOUT,
-                                (progress, _) -> {
-                                    if (progress.hasAllCounts()) {
-                                        print(progress.line() + "\n");
-                                    }
-                                });
+            throws IOException, InterruptedException {
+        try (AdminClient client = options.open("node")) {
+            ClusterApi.NodeName request = new ClusterApi.NodeName(name);
+            ClusterApi.NodeDetail node = client.call(ClusterApi.NODE, request);
+            if (node.drain() == ClusterApi.DrainState.REMOVED) {
+                throw new OperatorException(
+                        "unknown node " + name + ": run 'cyxcloud node list' to list the nodes");
+            }
+            print(json ? node.node() + "\n" : node.report());
+            long endNs = System.nanoTime() + COUNT_TIMEOUT.toNanos();
+            while (!json
+                    && node.drain() == ClusterApi.DrainState.DRAINING
+                    && !node.counted()
+                    && System.nanoTime() - endNs < 0) {
+                Thread.sleep(POLL_INTERVAL);
+                node = client.call(ClusterApi.NODE, request);
+            }
+            if (!json && node.counted()) {
+                print(node.progress() + "\n");
             }
         }
         return 0;
@@ -117,7 +101,7 @@ public final class NodeCommand implements Callable<Integer> {
                         + " 'cyxcloud node cancel-drain NODE'."
             })
     int drain(
-            @Mixin NodeOptions options,
+            @Mixin AdminOptions options,
             @Parameters(paramLabel = "NODE", description = "Node id.") String name,
             @Option(
                             names = "--unused",
@@ -130,17 +114,14 @@ public final class NodeCommand implements Callable<Integer> {
                     @Nullable List<String> unused,
             @Option(names = "--no-wait", description = "Return as soon as the drain has started.")
                     boolean noWait)
-            throws InterruptedException {
-        CyxConfig.Kafka kafka = options.kafka();
-        NodeId node = NodeOptions.node(name);
-        NodeOptions.execute(
-                kafka,
-                new DrainNode(
-                        NodeOptions.commandId(),
-                        node,
-                        unused == null ? List.of() : unused,
-                        System.currentTimeMillis()));
-        return follow(kafka, node, noWait, "it may be powered off");
+            throws IOException, InterruptedException {
+        try (AdminClient client = options.open("node")) {
+            var _ =
+                    client.call(
+                            ClusterApi.DRAIN_NODE,
+                            new ClusterApi.Drain(name, unused == null ? List.of() : unused));
+            return follow(client, name, noWait, "it may be powered off");
+        }
     }
 
     @Command(
@@ -154,7 +135,7 @@ public final class NodeCommand implements Callable<Integer> {
                         + " node cancel-drain OLD'."
             })
     int replace(
-            @Mixin NodeOptions options,
+            @Mixin AdminOptions options,
             @Parameters(index = "0", paramLabel = "OLD", description = "Id of the node to replace.")
                     String old,
             @Parameters(
@@ -172,70 +153,64 @@ public final class NodeCommand implements Callable<Integer> {
                             names = "--no-wait",
                             description = "Return as soon as the replacement has started.")
                     boolean noWait)
-            throws InterruptedException {
-        CyxConfig.Kafka kafka = options.kafka();
-        NodeId node = NodeOptions.node(old);
-        NodeOptions.execute(
-                kafka,
-                new ReplaceNode(
-                        NodeOptions.commandId(),
-                        node,
-                        NodeOptions.node(successor),
-                        unused == null ? List.of() : unused,
-                        System.currentTimeMillis()));
-        return follow(
-                kafka,
-                node,
-                noWait,
-                "power it off if it is still running; it is then removed from the cluster");
+            throws IOException, InterruptedException {
+        try (AdminClient client = options.open("node")) {
+            var _ =
+                    client.call(
+                            ClusterApi.REPLACE_NODE,
+                            new ClusterApi.Replace(
+                                    old, successor, unused == null ? List.of() : unused));
+            return follow(
+                    client,
+                    old,
+                    noWait,
+                    "power it off if it is still running; it is then removed from the cluster");
+        }
     }
 
-    private int follow(CyxConfig.Kafka kafka, NodeId node, boolean noWait, String nextStep)
-            throws InterruptedException {
+    private int follow(AdminClient client, String node, boolean noWait, String nextStep)
+            throws IOException, InterruptedException {
         if (noWait) {
             print(
                     "%s is draining; 'cyxcloud node show %s' shows the progress\n"
                             .formatted(node, node));
             return 0;
         }
-        return switch (followDrain(kafka, node, this::print)) {
-            case OFFLINE -> {
-                print("%s is offline: %s\n".formatted(node, nextStep));
-                yield 0;
-            }
-            case CANCELLED -> {
-                print("%s is no longer draining: the drain was cancelled\n".formatted(node));
-                yield FAILED;
-            }
-            case IN_PROGRESS -> FAILED;
-        };
+        if (followDrain(client, node, this::print)) {
+            print("%s is offline: %s\n".formatted(node, nextStep));
+            return 0;
+        }
+        print("%s is no longer draining: the drain was cancelled\n".formatted(node));
+        return FAILED;
     }
 
-    /** Prints the progress of a drain, one line per change, until it ends. */
-    static DrainWatch.Result followDrain(CyxConfig.Kafka kafka, NodeId node, Consumer<String> out)
-            throws InterruptedException {
-        try (DrainWatch watch = watch(kafka, node)) {
-            return watch.follow(
-                    false,
-                    WATCH_TIMEOUT,
-                    (progress, now) ->
-                            out.accept(
-                                    "%s %s: %s\n"
-                                            .formatted(
-                                                    node, NodeReport.state(now), progress.line())));
+    /**
+     * Prints the progress of a drain, one line per change, until it ends. Returns false if it was
+     * cancelled.
+     */
+    static boolean followDrain(AdminClient client, String name, Consumer<String> out)
+            throws IOException, InterruptedException {
+        String lastLine = "";
+        while (true) {
+            ClusterApi.NodeDetail node =
+                    client.call(ClusterApi.NODE, new ClusterApi.NodeName(name));
+            if (node.drain() != ClusterApi.DrainState.DRAINING) {
+                return node.drain() != ClusterApi.DrainState.NONE;
+            }
+            if (!node.progress().equals(lastLine)) {
+                lastLine = node.progress();
+                out.accept("%s %s: %s\n".formatted(name, node.health(), lastLine));
+            }
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 
     @Command(name = "cancel-drain", description = "Return a draining or offline node to service.")
     int cancelDrain(
-            @Mixin NodeOptions options,
+            @Mixin AdminOptions options,
             @Parameters(paramLabel = "NODE", description = "Node id.") String name)
-            throws InterruptedException {
-        options.execute(
-                new CancelDrain(
-                        NodeOptions.commandId(),
-                        NodeOptions.node(name),
-                        System.currentTimeMillis()));
+            throws IOException, InterruptedException {
+        var _ = options.call(ClusterApi.CANCEL_NODE_DRAIN, new ClusterApi.NodeName(name));
         print(name + " is back in service\n");
         return 0;
     }
@@ -248,7 +223,7 @@ public final class NodeCommand implements Callable<Integer> {
                     "If the node is still down when the maintenance window ends, it is marked as"
                             + " failed.")
     int maintenance(
-            @Mixin NodeOptions options,
+            @Mixin AdminOptions options,
             @Parameters(paramLabel = "NODE", description = "Node id.") String name,
             @Option(
                             names = "--for",
@@ -259,21 +234,17 @@ public final class NodeCommand implements Callable<Integer> {
                                             + " 7d (default: ${DEFAULT-VALUE}).")
                     String duration,
             @Option(names = "--end", description = "End maintenance now.") boolean end)
-            throws InterruptedException {
-        NodeId node = NodeOptions.node(name);
-        long nowMs = System.currentTimeMillis();
-        options.execute(
-                end
-                        ? new EndMaintenance(NodeOptions.commandId(), node, nowMs)
-                        : new StartMaintenance(
-                                NodeOptions.commandId(),
-                                node,
-                                NodeOptions.maintenanceMs(duration),
-                                nowMs));
-        print(
-                end
-                        ? node + " is back in service\n"
-                        : "%s is in maintenance for %s\n".formatted(node, duration));
+            throws IOException, InterruptedException {
+        if (end) {
+            var _ = options.call(ClusterApi.END_MAINTENANCE, new ClusterApi.NodeName(name));
+            print(name + " is back in service\n");
+        } else {
+            var _ =
+                    options.call(
+                            ClusterApi.START_MAINTENANCE,
+                            new ClusterApi.Maintenance(name, duration));
+            print("%s is in maintenance for %s\n".formatted(name, duration));
+        }
         return 0;
     }
 
@@ -286,24 +257,12 @@ public final class NodeCommand implements Callable<Integer> {
                         + " joins as a new member."
             })
     int remove(
-            @Mixin NodeOptions options,
+            @Mixin AdminOptions options,
             @Parameters(paramLabel = "NODE", description = "Node id.") String name)
-            throws InterruptedException {
-        options.execute(
-                new RemoveNode(
-                        NodeOptions.commandId(),
-                        NodeOptions.node(name),
-                        System.currentTimeMillis()));
+            throws IOException, InterruptedException {
+        var _ = options.call(ClusterApi.REMOVE_NODE, new ClusterApi.NodeName(name));
         print(name + " is removed\n");
         return 0;
-    }
-
-    private static DrainWatch watch(CyxConfig.Kafka kafka, NodeId node)
-            throws InterruptedException {
-        try (BrokerLink link = new BrokerLink(kafka)) {
-            int partitions = link.partitionCounts().getOrDefault(Topics.PLACEMENTS, 0);
-            return new DrainWatch(BrokerLink.access(kafka), node, partitions);
-        }
     }
 
     private void print(String text) {

@@ -1,17 +1,9 @@
 package io.cyxcloud.cli.status;
 
-import io.cyxcloud.cli.options.BrokerOptions;
-import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.StorageClass;
-import io.cyxcloud.placement.client.ClusterView;
-import io.cyxcloud.placement.selection.core.FaultTolerance;
-import io.cyxcloud.placement.selection.core.StandardClass;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.config.sections.RegionSection;
-import io.cyxcloud.server.json.EventJson;
-import java.util.List;
-import java.util.Locale;
+import io.cyxcloud.cli.options.AdminOptions;
+import io.cyxcloud.server.admin.api.None;
+import io.cyxcloud.server.admin.cluster.ClusterApi;
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,70 +15,16 @@ public final class ClassesCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print one JSON object per line.")
     private boolean json;
 
-    @Mixin private BrokerOptions broker = new BrokerOptions();
-
-    /** A storage class and its fault tolerance. */
-    record ClassRow(String name, String scheme, FaultTolerance survives) {
-        static List<ClassRow> of(ClusterMap map, List<StorageClass> classes) {
-            return classes.stream()
-                    .map(named -> StandardClass.fit(map, named))
-                    .map(rules ->
-                            new ClassRow(
-                                    rules.label(),
-                                    rules.scheme().family().label(),
-                                    FaultTolerance.of(map, rules)))
-                    .toList();
-        }
-    }
+    @Mixin private AdminOptions options = new AdminOptions();
 
     @Override
-    public Integer call() throws InterruptedException {
-        CyxConfig config = broker.awaitCluster("classes");
-        List<StorageClass> classes = RegionSection.classes(config.cluster());
-        try (ClusterView view = new ClusterView(BrokerLink.access(config.kafka()))) {
-            System.out.print(
-                    json
-                            ? EventJson.lines(ClassRow.of(view.map(), classes))
-                            : table(view.map(), classes));
+    public Integer call() throws IOException, InterruptedException {
+        ClusterApi.Rows classes = options.call(ClusterApi.CLASSES, None.VALUE);
+        if (json) {
+            classes.rows().forEach(System.out::println);
+        } else {
+            System.out.print(classes.report());
         }
         return 0;
-    }
-
-    /** Formats a table with one row per storage class. */
-    static String table(ClusterMap map, List<StorageClass> classes) {
-        int width = classes.stream().mapToInt(rules -> rules.label().length()).max().orElse(0) + 2;
-        StringBuilder out = new StringBuilder();
-        out.append(padded("class", width))
-                .append(
-                        "scheme       any nodes  any hosts  any racks  any datacenters  most in a"
-                                + " datacenter\n");
-        for (StorageClass named : classes) {
-            StorageClass rules = StandardClass.fit(map, named);
-            FaultTolerance survival = FaultTolerance.of(map, rules);
-            String scheme = rules.scheme().family().label();
-            out.append(padded(rules.label(), width))
-                    .append(
-                            survival.rejectionReason().isEmpty()
-                                    ? String.format(
-                                            Locale.ROOT,
-                                            "%-12s %-10d %-10d %-10d %-16d %d of %d%n",
-                                            scheme,
-                                            survival.nodes(),
-                                            survival.hosts(),
-                                            survival.racks(),
-                                            survival.datacenters(),
-                                            survival.datacenterShardsMax(),
-                                            rules.scheme().totalShards())
-                                    : String.format(
-                                            Locale.ROOT,
-                                            "%-12s refused: %s%n",
-                                            scheme,
-                                            survival.rejectionReason()));
-        }
-        return out.toString();
-    }
-
-    private static String padded(String text, int width) {
-        return text + " ".repeat(width - text.length());
     }
 }

@@ -1,14 +1,17 @@
 package io.cyxcloud.cli.status;
 
-import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.status.StatusSocket.Output;
 import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.server.admin.AdminService;
+import io.cyxcloud.server.admin.api.AdminClient;
+import io.cyxcloud.server.admin.api.None;
+import io.cyxcloud.server.admin.cluster.ClusterApi;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.run.Machine;
-import io.cyxcloud.server.status.ClusterStatusReader;
 import io.cyxcloud.server.status.StatusJson;
-import io.cyxcloud.server.status.core.ClusterStatus;
+import io.cyxcloud.server.status.StatusReport;
 import io.cyxcloud.server.status.core.HealthVerdict;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -36,9 +39,6 @@ import picocli.CommandLine.Spec;
 public final class StatusCommand implements Callable<Integer> {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
-    /** Enough time for two metadata instances to count ten million chunks. */
-    private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(60);
-
     private static final String CLEAR = "\033[H\033[2J";
 
     @Option(names = "--json", description = "Print one JSON object, or one per line with --watch.")
@@ -47,7 +47,7 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--watch", description = "Refresh every two seconds until Ctrl-C.")
     private boolean watch;
 
-    @Mixin private BrokerOptions broker = new BrokerOptions();
+    @Mixin private AdminOptions options = new AdminOptions();
 
     @Spec private CommandSpec spec;
 
@@ -64,19 +64,21 @@ public final class StatusCommand implements Callable<Integer> {
         }
     }
 
-    private static Output read(CyxConfig config, boolean json) throws InterruptedException {
-        try (ClusterStatusReader cluster = ClusterStatusReader.open(config, COUNT_TIMEOUT)) {
-            ClusterStatus status = cluster.read();
-            return new Output(status.verdict().state().exitStatus(), format(status, json));
+    private static Output read(CyxConfig config, boolean json)
+            throws IOException, InterruptedException {
+        try (AdminClient client = AdminService.local(config)) {
+            return read(client, json);
         }
     }
 
-    private static String format(ClusterStatus status, boolean json) {
-        return json ? StatusJson.of(status) + "\n" : StatusReport.text(status);
+    private static Output read(AdminClient client, boolean json)
+            throws IOException, InterruptedException {
+        ClusterApi.StatusText status = client.call(ClusterApi.STATUS_REPORT, None.VALUE);
+        return new Output(status.exitStatus(), json ? status.status() + "\n" : status.report());
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws IOException, InterruptedException {
         try {
             Optional<Output> served = watch ? Optional.empty() : requestFromServer();
             if (served.isEmpty()) {
@@ -92,32 +94,27 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private Optional<Output> requestFromServer() {
-        if (broker.hasOverrides()) {
+        if (options.remote().isPresent() || options.cluster().hasOverrides()) {
             return Optional.empty();
         }
-        return broker.server()
+        return options.cluster()
+                .server()
                 .flatMap(server ->
                         StatusSocket.request(
                                 server.run().statusSocket(), json, StatusSocket.GREETING_TIMEOUT));
     }
 
-    private int readCluster() throws InterruptedException {
-        try (ClusterStatusReader cluster =
-                ClusterStatusReader.open(broker.awaitCluster("status"), COUNT_TIMEOUT)) {
-            ClusterStatus status = cluster.read();
-            show(status);
-            while (watch && !spec.commandLine().getOut().checkError()) {
+    private int readCluster() throws IOException, InterruptedException {
+        try (AdminClient client = options.open("status")) {
+            while (true) {
+                Output status = read(client, json);
+                print(watch && !json ? CLEAR + status.text() : status.text());
+                if (!watch || spec.commandLine().getOut().checkError()) {
+                    return status.exitStatus();
+                }
                 Thread.sleep(POLL_INTERVAL);
-                status = cluster.read();
-                show(status);
             }
-            return status.verdict().state().exitStatus();
         }
-    }
-
-    private void show(ClusterStatus status) {
-        String text = format(status, json);
-        print(watch && !json ? CLEAR + text : text);
     }
 
     private void print(String text) {

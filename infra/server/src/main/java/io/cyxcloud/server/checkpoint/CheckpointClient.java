@@ -55,11 +55,7 @@ public final class CheckpointClient implements AutoCloseable {
             boolean truncate, Duration timeout, Consumer<CheckpointStatus> progress)
             throws InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
-        long offset;
-        try (EventLog log =
-                new EventLog(kafka, "cyxcloud-checkpoint", EventLog.Limits.LOW_LATENCY)) {
-            offset = append(log, new CheckpointRequested(truncate)).offset();
-        }
+        long offset = submit(truncate);
         String reason =
                 "no metadata instance has responded; check that one runs with log.checkpoints=true";
         try (LogReader reader = new LogReader(kafka, Map.of())) {
@@ -82,6 +78,14 @@ public final class CheckpointClient implements AutoCloseable {
         throw new OperatorException(
                 "the checkpoint did not finish within %d s: %s. The request stays in effect; see 'cyxcloud log status'"
                         .formatted(timeout.toSeconds(), reason));
+    }
+
+    /** Requests a checkpoint. It is complete once {@code requestsDoneBefore} exceeds the result. */
+    public long submit(boolean truncate) throws InterruptedException {
+        try (EventLog log =
+                new EventLog(kafka, "cyxcloud-checkpoint", EventLog.Limits.LOW_LATENCY)) {
+            return append(log, new CheckpointRequested(truncate)).offset();
+        }
     }
 
     @Override

@@ -38,7 +38,9 @@ public final class StatusJson {
                 .put("usedBytes", status.usedBytes())
                 .put("totalBytes", status.capacityBytes());
         json.set("protection", protection(status.protection()));
-        DiskAdvice.pulling(status).ifPresent(advice -> json.put("safeToPullDisk", advice.safe()));
+        DiskAdvice.pulling(status)
+                .ifPresent(advice ->
+                        json.put("safeToPullDisk", advice.safe()).put("diskAdvice", advice.text()));
         RedundancySummary redundancy = status.redundancy();
         if (redundancy == null) {
             json.putNull("redundancy");

@@ -1,14 +1,168 @@
 package io.cyxcloud.server.admin.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
+import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.server.admin.api.AdminCluster;
+import io.cyxcloud.server.admin.api.AdminException;
+import io.cyxcloud.server.admin.api.Documents;
 import io.cyxcloud.server.admin.api.Route;
+import io.cyxcloud.server.config.sections.RegionSection;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.status.CheckpointReport;
+import io.cyxcloud.server.status.ClusterStatusReader;
+import io.cyxcloud.server.status.StatusJson;
+import io.cyxcloud.server.status.StatusReport;
+import io.cyxcloud.server.status.core.ClusterStatus;
+import io.cyxcloud.server.status.core.NodesFold;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Implements the endpoints for status, nodes, machines and background work. */
 public final class ClusterRoutes {
+    /** Enough time for two metadata instances to count ten million chunks. */
+    private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(60);
+
+    /** A node with no heartbeat in this window is shown with its cluster map entry only. */
+    private static final long HEARTBEAT_WINDOW_MS = 10_000;
+
     private ClusterRoutes() {}
 
     public static List<Route<?, ?>> of(AdminCluster cluster) {
-        return List.of();
+        List<Route<?, ?>> own =
+                List.of(
+                        Route.of(
+                                ClusterApi.STATUS,
+                                (_, query) ->
+                                        query.asOf() == null
+                                                ? json(read(cluster, false))
+                                                : past(cluster, query.asOf())),
+                        Route.of(ClusterApi.STATUS_REPORT, (_, _) -> report(read(cluster, true))),
+                        Route.of(ClusterApi.SERIES, (_, _) -> poller(cluster).series()),
+                        Route.of(ClusterApi.FORECAST, (_, _) -> forecast(cluster)),
+                        Route.of(
+                                ClusterApi.CLASSES,
+                                (_, _) ->
+                                        ClassTable.of(
+                                                ClusterLog.of(cluster).map(),
+                                                RegionSection.classes(cluster.config().cluster()))),
+                        Route.of(
+                                ClusterApi.LOG,
+                                (_, _) -> log(ClusterLog.of(cluster).checkpointStatus())),
+                        Route.of(
+                                ClusterApi.CHECKPOINT,
+                                (_, request) ->
+                                        new ClusterApi.CheckpointTicket(
+                                                ClusterLog.of(cluster)
+                                                        .requestCheckpoint(request.truncate()))));
+        return Stream.of(
+                        own,
+                        NodeRoutes.of(cluster),
+                        RebalanceRoutes.of(cluster),
+                        MachineRoutes.of(cluster))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static StatusPoller poller(AdminCluster cluster)
+            throws IOException, InterruptedException {
+        return cluster.shared(
+                StatusPoller.class,
+                () -> {
+                    throw AdminException.conflict(
+                            "only a console samples the status; use --endpoint");
+                });
+    }
+
+    private static StatusPoller.Snapshot read(AdminCluster cluster, boolean fresh)
+            throws IOException, InterruptedException {
+        if (cluster.isServing()) {
+            return fresh ? poller(cluster).awaitNext() : poller(cluster).latest();
+        }
+        KafkaAccess kafka = ClusterLog.of(cluster).kafka();
+        try {
+            ClusterStatusReader reader =
+                    cluster.shared(
+                            ClusterStatusReader.class,
+                            () -> ClusterStatusReader.open(cluster.config(), kafka, COUNT_TIMEOUT));
+            synchronized (reader) {
+                ClusterStatus status = reader.read();
+                return new StatusPoller.Snapshot(System.nanoTime(), status, status.verdict());
+            }
+        } catch (LogUnavailableException e) {
+            throw new OperatorException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static JsonNode json(StatusPoller.Snapshot snapshot) {
+        ClusterStatus status = snapshot.status();
+        ObjectNode json =
+                status == null ? StatusJson.of(snapshot.verdict()) : StatusJson.of(status);
+        json.set("activeAlerts", Documents.toJson(AlertRule.active(snapshot.verdict(), status)));
+        return json;
+    }
+
+    private static ClusterApi.StatusText report(StatusPoller.Snapshot snapshot) {
+        ClusterStatus status = snapshot.status();
+        return new ClusterApi.StatusText(
+                snapshot.verdict().state().exitStatus(),
+                json(snapshot),
+                status == null ? StatusReport.text(snapshot.verdict()) : StatusReport.text(status));
+    }
+
+    private static JsonNode past(AdminCluster cluster, long timeMs)
+            throws IOException, InterruptedException {
+        if (timeMs < 0 || timeMs > System.currentTimeMillis()) {
+            throw AdminException.invalid("asOf: expected a past time in Unix ms");
+        }
+        LogHistoryReader log = new LogHistoryReader(cluster.context().history());
+        NodesFold nodes = new NodesFold();
+        nodes.apply(log.last(Topics.CLUSTER_MAP, timeMs).orElse(ClusterMap.EMPTY));
+        log.between(
+                Topics.HEARTBEATS,
+                timeMs - HEARTBEAT_WINDOW_MS,
+                timeMs,
+                (_, atMs, heartbeat) -> nodes.apply(heartbeat, atMs));
+        ObjectNode json =
+                Json.MAPPER
+                        .createObjectNode()
+                        .put("atMs", timeMs)
+                        .put("epoch", nodes.map().epoch());
+        json.set("nodes", StatusJson.of(nodes.nodes()));
+        return json;
+    }
+
+    private static CapacityForecast forecast(AdminCluster cluster)
+            throws IOException, InterruptedException {
+        ClusterStatus status = read(cluster, false).status();
+        if (status == null) {
+            throw AdminException.unavailable("the cluster status is unknown; try again later");
+        }
+        List<CapacityForecast.Usage> samples =
+                new ArrayList<>(
+                        cluster.shared(UsageHistory.class, UsageHistory::new)
+                                .read(
+                                        new LogHistoryReader(cluster.context().history()),
+                                        status.atMs() - 1));
+        samples.add(new CapacityForecast.Usage(status.atMs(), status.usedBytes()));
+        return CapacityForecast.of(
+                samples, Math.max(0, status.capacityBytes() - status.usedBytes()));
+    }
+
+    private static ClusterApi.LogStatus log(CheckpointStatus status) {
+        long nowMs = System.currentTimeMillis();
+        return new ClusterApi.LogStatus(
+                StatusJson.of(status),
+                !status.failure().isEmpty() || !status.alerts(nowMs).isEmpty(),
+                status.requestsDoneBefore(),
+                CheckpointReport.text(status, nowMs));
     }
 }

@@ -115,22 +115,7 @@ class ConsoleRulesTest {
         assertThat(heartbeats.includesTopic("cyx.node-events")).isFalse();
     }
 
-    @Test
-    void keepsOneHourOfSamples() {
-        SampleHistory history = new SampleHistory();
-        for (int i = 0; i <= SampleHistory.SAMPLES_MAX; i++) {
-            history.add(sample(T + i * SampleHistory.INTERVAL_MS));
-            history.add(sample(T + i * SampleHistory.INTERVAL_MS + 1));
-        }
-        assertThat(history.samples()).hasSize(SampleHistory.SAMPLES_MAX);
-        assertThat(history.samples().getFirst().atMs()).isEqualTo(T + SampleHistory.INTERVAL_MS);
-    }
-
     private static EventFilter filter(Set<Set<String>> terms) {
         return new EventFilter(Set.of(), terms);
-    }
-
-    private static Sample sample(long atMs) {
-        return new Sample(atMs, 0, 0, 0, 0, 0, 0, 0);
     }
 }

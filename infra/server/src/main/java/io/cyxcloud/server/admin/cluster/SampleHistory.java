@@ -1,4 +1,4 @@
-package io.cyxcloud.server.console.core;
+package io.cyxcloud.server.admin.cluster;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

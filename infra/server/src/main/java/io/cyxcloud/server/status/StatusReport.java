@@ -1,4 +1,4 @@
-package io.cyxcloud.cli.status;
+package io.cyxcloud.server.status;
 
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.value.NodeHealth;
@@ -19,14 +19,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Formats a cluster's status as one screen of text. Pure. */
-final class StatusReport {
+public final class StatusReport {
     private static final int BAR_WIDTH = 30;
     private static final int NODES_SHOWN_MAX = 10;
     private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
 
     private StatusReport() {}
 
-    static String text(ClusterStatus status) {
+    public static String text(ClusterStatus status) {
         StringBuilder out = new StringBuilder(text(status.verdict()));
         nodes(out, status.nodes());
         List<String> protection = status.protection().lines();
@@ -99,7 +99,7 @@ final class StatusReport {
         return out.toString();
     }
 
-    static String text(HealthVerdict verdict) {
+    public static String text(HealthVerdict verdict) {
         return verdict.state()
                 + (verdict.reasons().isEmpty() ? "" : ": " + String.join("; ", verdict.reasons()))
                 + "\n";

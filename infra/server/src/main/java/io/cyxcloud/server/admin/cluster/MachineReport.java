@@ -1,4 +1,4 @@
-package io.cyxcloud.cli.nodes;
+package io.cyxcloud.server.admin.cluster;
 
 import io.cyxcloud.server.machine.core.DiskEntry;
 import io.cyxcloud.server.machine.core.MachineEntry;
@@ -11,7 +11,7 @@ import java.util.Locale;
  * @param state active, draining or joining
  * @param responding whether its peer API responds
  */
-record MachineReport(
+public record MachineReport(
         String name,
         String state,
         boolean responding,
@@ -20,7 +20,7 @@ record MachineReport(
         int peerPort,
         List<DiskRow> disks) {
     /** A disk, as its machine last reported it. */
-    record DiskRow(String name, String state, boolean logReplica, String path) {}
+    public record DiskRow(String name, String state, boolean logReplica, String path) {}
 
     static MachineReport of(MachineEntry machine, boolean responding) {
         return new MachineReport(
@@ -41,7 +41,7 @@ record MachineReport(
     }
 
     /** Returns a line for the machine, and one for each disk. */
-    String lines() {
+    public String lines() {
         StringBuilder out =
                 new StringBuilder(
                         "%-10s %-9s %-5s %s, S3 port %d%n"

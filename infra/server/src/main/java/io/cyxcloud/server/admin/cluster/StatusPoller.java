@@ -1,4 +1,4 @@
-package io.cyxcloud.server.console;
+package io.cyxcloud.server.admin.cluster;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -6,11 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.console.core.Sample;
-import io.cyxcloud.server.console.core.SampleHistory;
 import io.cyxcloud.server.metrics.ClusterMeters;
 import io.cyxcloud.server.status.ClusterStatusReader;
-import io.cyxcloud.server.status.StatusJson;
 import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.HealthVerdict;
 import io.cyxcloud.server.status.core.NodeStatus;
@@ -37,6 +34,7 @@ public final class StatusPoller implements AutoCloseable {
     private static final Duration UNWATCHED_POLL_INTERVAL = Duration.ofMinutes(1);
     private static final Duration SCRAPED_FOR = Duration.ofMinutes(5);
     private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration NEXT_POLL_TIMEOUT = Duration.ofSeconds(45);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
     private final CyxConfig config;
@@ -47,9 +45,14 @@ public final class StatusPoller implements AutoCloseable {
     private final Thread thread;
     private final Semaphore demand = new Semaphore(0);
     private volatile long scrapedNs = System.nanoTime() - SCRAPED_FOR.toNanos();
-    private volatile ObjectNode status =
-            StatusJson.of(
+    private volatile Snapshot snapshot =
+            new Snapshot(
+                    System.nanoTime(),
+                    null,
                     HealthVerdict.unreachable("the console is waiting for its first status poll"));
+
+    /** The result of a poll. It has no status if the poll failed. */
+    record Snapshot(long startedNs, @Nullable ClusterStatus status, HealthVerdict verdict) {}
 
     /**
      * Starts polling.
@@ -64,10 +67,37 @@ public final class StatusPoller implements AutoCloseable {
         this.thread = Thread.ofPlatform().daemon().name("console-pulse").start(this::run);
     }
 
-    /** Returns the latest status. Callers must not modify it. */
-    public ObjectNode status() {
+    /**
+     * Returns the result of a poll that starts after this call, or "unavailable" if none ends in
+     * time.
+     */
+    synchronized Snapshot awaitNext() throws InterruptedException {
+        long sinceNs = System.nanoTime();
         demand.release();
-        return status;
+        while (snapshot.startedNs() - sinceNs < 0) {
+            long leftNs = sinceNs + NEXT_POLL_TIMEOUT.toNanos() - System.nanoTime();
+            if (leftNs <= 0) {
+                return new Snapshot(
+                        sinceNs,
+                        null,
+                        HealthVerdict.unreachable(
+                                "the console cannot read the cluster status; check the brokers"));
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, leftNs);
+            demand.release();
+        }
+        return snapshot;
+    }
+
+    private synchronized void publish(Snapshot next) {
+        snapshot = next;
+        notifyAll();
+    }
+
+    /** Returns the latest status. */
+    Snapshot latest() {
+        demand.release();
+        return snapshot;
     }
 
     /** Returns the last hour of samples as one array per plot, all of equal length. */
@@ -114,7 +144,11 @@ public final class StatusPoller implements AutoCloseable {
                 } while (!awaitCloseOrNextPoll());
             } catch (RuntimeException e) {
                 LOG.warn("cannot poll the cluster status: {}", e.toString());
-                status = StatusJson.of(HealthVerdict.unreachable(String.valueOf(e.getMessage())));
+                publish(
+                        new Snapshot(
+                                System.nanoTime(),
+                                null,
+                                HealthVerdict.unreachable(String.valueOf(e.getMessage()))));
                 meters.clear();
                 if (awaitCloseOrNextPoll()) {
                     return;
@@ -151,8 +185,9 @@ public final class StatusPoller implements AutoCloseable {
     }
 
     private void poll(ClusterStatusReader watch) {
+        long startedNs = System.nanoTime();
         ClusterStatus current = watch.read();
-        status = StatusJson.of(current);
+        publish(new Snapshot(startedNs, current, current.verdict()));
         meters.update(current);
         history.add(
                 new Sample(

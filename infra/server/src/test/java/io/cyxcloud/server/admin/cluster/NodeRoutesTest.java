@@ -1,4 +1,4 @@
-package io.cyxcloud.cli.nodes;
+package io.cyxcloud.server.admin.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,7 +18,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class NodeCommandTest {
+class NodeRoutesTest {
     private static final long MIB = 1 << 20;
 
     private static NodeInfo node(String id, NodeHealth health, @Nullable AdminState order) {
@@ -83,13 +83,13 @@ class NodeCommandTest {
 
     @Test
     void maintenanceWindowIsBounded() {
-        assertThat(NodeOptions.maintenanceMs("30m")).isEqualTo(1_800_000);
-        assertThatThrownBy(() -> NodeOptions.maintenanceMs("8d"))
+        assertThat(NodeRoutes.maintenanceMs("30m")).isEqualTo(1_800_000);
+        assertThatThrownBy(() -> NodeRoutes.maintenanceMs("8d"))
                 .isInstanceOf(OperatorException.class)
                 .hasMessageContaining("7d");
-        assertThatThrownBy(() -> NodeOptions.maintenanceMs("soon"))
+        assertThatThrownBy(() -> NodeRoutes.maintenanceMs("soon"))
                 .isInstanceOf(OperatorException.class)
                 .hasMessageContaining("30m, 8h");
-        assertThatThrownBy(() -> NodeOptions.node("N 1")).isInstanceOf(OperatorException.class);
+        assertThatThrownBy(() -> new NodeId("N 1")).isInstanceOf(IllegalArgumentException.class);
     }
 }

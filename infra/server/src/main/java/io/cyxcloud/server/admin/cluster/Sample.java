@@ -1,4 +1,4 @@
-package io.cyxcloud.server.console.core;
+package io.cyxcloud.server.admin.cluster;
 
 /**
  * One data point of the console's plots.

@@ -1,4 +1,4 @@
-package io.cyxcloud.cli.nodes;
+package io.cyxcloud.server.admin.cluster;
 
 import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
 import java.util.ArrayDeque;

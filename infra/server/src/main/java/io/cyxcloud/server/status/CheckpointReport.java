@@ -1,4 +1,4 @@
-package io.cyxcloud.cli.status;
+package io.cyxcloud.server.status;
 
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import java.time.Duration;

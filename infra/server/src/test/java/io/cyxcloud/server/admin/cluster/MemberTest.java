@@ -1,4 +1,4 @@
-package io.cyxcloud.cli.nodes;
+package io.cyxcloud.server.admin.cluster;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,4 +1,4 @@
-package io.cyxcloud.cli.status;
+package io.cyxcloud.server.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

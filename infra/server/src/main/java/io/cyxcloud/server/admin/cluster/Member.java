@@ -1,4 +1,4 @@
-package io.cyxcloud.cli.nodes;
+package io.cyxcloud.server.admin.cluster;
 
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.server.error.OperatorException;

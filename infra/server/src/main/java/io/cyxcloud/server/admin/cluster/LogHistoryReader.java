@@ -1,4 +1,4 @@
-package io.cyxcloud.server.console;
+package io.cyxcloud.server.admin.cluster;
 
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.EventTail;

@@ -1,4 +1,4 @@
-package io.cyxcloud.cli.nodes;
+package io.cyxcloud.server.admin.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class RebalanceCommandTest {
+class RebalanceRoutesTest {
     private static NodeInfo node(String id, NodeHealth health) {
         return new NodeInfo(
                 new NodeId(id),
@@ -29,11 +29,11 @@ class RebalanceCommandTest {
     @Test
     void statusShowsRepairThrottle() {
         ReadLatencyThrottler throttle = new ReadLatencyThrottler(ThrottleLimits.DEFAULT);
-        assertThat(RebalanceCommand.report(throttle)).contains("100 %", "no gateway reads");
+        assertThat(RebalanceRoutes.report(throttle)).contains("100 %", "no gateway reads");
         for (int second = 1; second <= 120; second++) {
             throttle.onHeartbeat(heartbeat(second < 90 ? 2_000 : 9_000), 1_000L * second);
         }
-        assertThat(RebalanceCommand.report(throttle))
+        assertThat(RebalanceRoutes.report(throttle))
                 .contains("use 13 % of", "at a node, baseline 2.0 ms");
     }
 
@@ -78,15 +78,18 @@ class RebalanceCommandTest {
                                 new NodeId("n1"), 300L,
                                 new NodeId("n2"), 100L,
                                 new NodeId("n3"), 900L));
-        assertThat(RebalanceCommand.report(true, balance))
+        assertThat(RebalanceRoutes.report(true, balance))
                 .contains("is paused", "use 20.0 %", "up to 10.0 %")
                 .containsPattern("n1 +30.0 % +\\+10.0")
                 .containsPattern("n2 +10.0 % +-10.0")
                 .doesNotContain("n3");
-        assertThat(RebalanceCommand.report(false, balance)).contains("is active");
+        assertThat(RebalanceRoutes.report(false, balance)).contains("is active");
         assertThat(
-                        RebalanceCommand.json(
-                                true, balance, new ReadLatencyThrottler(ThrottleLimits.of(0.1))))
+                        RebalanceRoutes.json(
+                                        true,
+                                        balance,
+                                        new ReadLatencyThrottler(ThrottleLimits.of(0.1)))
+                                .toString())
                 .contains("\"paused\":true", "\"usedShares\":{\"n1\":0.3,\"n2\":0.1}");
     }
 }

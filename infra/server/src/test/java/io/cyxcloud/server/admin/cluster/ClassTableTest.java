@@ -1,4 +1,4 @@
-package io.cyxcloud.cli.status;
+package io.cyxcloud.server.admin.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +14,7 @@ import java.util.Comparator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class ClassesCommandTest {
+class ClassTableTest {
     /** Returns a map with the nodes spread over the datacenters, one node per rack. */
     private static ClusterMap map(int nodes, int datacenters) {
         return new ClusterMap(
@@ -33,7 +33,7 @@ class ClassesCommandTest {
 
     @Test
     void showsWorstCaseFaultTolerancePerClass() {
-        assertThat(ClassesCommand.table(map(18, 6), StorageClass.ALL).lines())
+        assertThat(ClassTable.table(map(18, 6), StorageClass.ALL).lines())
                 .containsExactly(
                         "class     scheme       any nodes  any hosts  any racks  any datacenters  most in a"
                                 + " datacenter",
@@ -45,7 +45,7 @@ class ClassesCommandTest {
 
     @Test
     void showsRequirementsOfClassThatDoesNotFit() {
-        assertThat(ClassesCommand.table(map(14, 4), StorageClass.ALL).lines())
+        assertThat(ClassTable.table(map(14, 4), StorageClass.ALL).lines())
                 .contains(
                         "LOCAL     LRC(12,2,2)  refused: LOCAL needs 16 nodes: the 14 members can"
                                 + " hold only 14 shards of a chunk");
@@ -53,9 +53,7 @@ class ClassesCommandTest {
 
     @Test
     void printsSameDataAsJson() {
-        assertThat(
-                        EventJson.lines(ClassesCommand.ClassRow.of(map(18, 6), StorageClass.ALL))
-                                .lines())
+        assertThat(EventJson.lines(ClassTable.ClassRow.of(map(18, 6), StorageClass.ALL)).lines())
                 .first()
                 .asString()
                 .startsWith(

@@ -1,4 +1,4 @@
-package io.cyxcloud.cli.nodes;
+package io.cyxcloud.server.admin.cluster;
 
 import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.AdminStateKind;
