@@ -62,7 +62,9 @@ def tls(work):
     settings = (f"--set=gateway.tlsCertificate={certificate}", f"--set=gateway.tlsKey={key}")
     with http(work, *settings) as route:
         endpoint = route.endpoint.replace("http:", "https:")
-        yield dataclasses.replace(route, name="tls", endpoint=endpoint, authority=authority)
+        # The console uses TLS too, and Chromium does not trust the test CA.
+        changes = {"endpoint": endpoint, "authority": authority, "console": ""}
+        yield dataclasses.replace(route, name="tls", **changes)
 
 
 @contextlib.contextmanager

@@ -15,6 +15,7 @@ services:
       CYXCLOUD_ROOT_ACCESS_KEY: ${CYXCLOUD_ROOT_ACCESS_KEY:?choose a root access key}
       CYXCLOUD_ROOT_SECRET_KEY: ${CYXCLOUD_ROOT_SECRET_KEY:?choose a root secret key}
       CYXCLOUD_GATEWAY_CONSOLE: ${CYXCLOUD_CONSOLE_PORT:-9001} # the published port, for the redirect
+      CYXCLOUD_CONSOLE_PUBLIC_ENDPOINT: ${CYXCLOUD_PORT:-9000} # the published port, for share links
     ports:
       - 127.0.0.1:${CYXCLOUD_PORT:-9000}:9000
       - 127.0.0.1:${CYXCLOUD_CONSOLE_PORT:-9001}:9001

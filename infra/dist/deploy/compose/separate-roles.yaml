@@ -249,6 +249,10 @@ services:
     <<: *role
     hostname: console
     command: console
+    environment:
+      <<: *environment
+      CYXCLOUD_CONSOLE_GATEWAY: http://gateway-1:9000
+      CYXCLOUD_CONSOLE_PUBLIC_ENDPOINT: ${CYXCLOUD_PORT:-9000} # the published port, for share links
     ports: ["127.0.0.1:${CYXCLOUD_CONSOLE_PORT:-9001}:9001"]
 
   projection:

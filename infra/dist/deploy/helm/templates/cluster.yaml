@@ -19,7 +19,13 @@
 {{- end }}
 {{- include "cyxcloud.role" (dict "root" . "role" "repair" "values" .Values.repair) }}
 {{- include "cyxcloud.role" (dict "root" . "role" "gateway" "values" .Values.gateway "port" 9000) }}
-{{- include "cyxcloud.role" (dict "root" . "role" "console" "values" .Values.console "port" 9001) }}
+{{- $console := list }}
+{{- if not (hasKey .Values.environment "CYXCLOUD_CONSOLE_GATEWAY") }}
+{{- $scheme := hasKey .Values.environment "CYXCLOUD_GATEWAY_TLS_CERTIFICATE" | ternary "https" "http" }}
+{{- $url := printf "%s://%s-s3:%d" $scheme .Release.Name (int .Values.gateway.service.port) }}
+{{- $console = list (list "CYXCLOUD_CONSOLE_GATEWAY" $url) }}
+{{- end }}
+{{- include "cyxcloud.role" (dict "root" . "role" "console" "values" .Values.console "port" 9001 "env" $console) }}
 {{- include "cyxcloud.role" (dict "root" . "role" "relay" "values" .Values.relay "port" 7201) }}
 ---
 # Creates missing topics and leaves existing topics unchanged.

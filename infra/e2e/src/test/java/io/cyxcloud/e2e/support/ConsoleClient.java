@@ -13,6 +13,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 
@@ -57,6 +58,19 @@ public final class ConsoleClient implements AutoCloseable {
         var response = client.send(request(path).build(), BodyHandlers.ofString());
         assertThat(response.statusCode()).as(path + ": " + response.body()).isEqualTo(200);
         return Json.MAPPER.readTree(response.body());
+    }
+
+    /** Sends a request with the session's CSRF token. Header names and values alternate. */
+    public HttpResponse<byte[]> send(String method, String path, byte[] body, String... headers)
+            throws IOException, InterruptedException {
+        HttpRequest.Builder request =
+                request(path)
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .header("X-Cyx-Csrf", getJson("/session").required("csrfToken").asText())
+                        .method(method, BodyPublishers.ofByteArray(body));
+        return client.send(
+                (headers.length == 0 ? request : request.headers(headers)).build(),
+                BodyHandlers.ofByteArray());
     }
 
     /** Opens a stream of server-sent events. The caller must close it. */
