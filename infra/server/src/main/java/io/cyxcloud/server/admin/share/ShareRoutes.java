@@ -85,9 +85,9 @@ public final class ShareRoutes {
                 endpoint + path + "?" + query, (signedSeconds + seconds) * 1_000);
     }
 
-    /** Clients remove dot segments, even encoded ones, unless the slashes are encoded too. */
+    /** Clients remove dot segments and repeated slashes, unless the slashes are encoded. */
     private static String path(String bucket, String key) {
         String path = UriCodec.encodePath(bucket + "/" + key);
-        return "/" + (path.matches(".*/\\.\\.?(/.*)?") ? path.replace("/", "%2F") : path);
+        return "/" + (path.matches(".*(//.*|/\\.\\.?(/.*)?)") ? path.replace("/", "%2F") : path);
     }
 }
