@@ -4,6 +4,7 @@ import io.cyxcloud.cli.billing.SettleCommand;
 import io.cyxcloud.cli.billing.UsageCommand;
 import io.cyxcloud.cli.doctor.DoctorCommand;
 import io.cyxcloud.cli.drill.DrCommand;
+import io.cyxcloud.cli.help.CommandGroups;
 import io.cyxcloud.cli.help.CompletionCommand;
 import io.cyxcloud.cli.help.ManualCommand;
 import io.cyxcloud.cli.help.VersionCommand;
@@ -43,11 +44,17 @@ import io.cyxcloud.cli.setup.TopicsCommand;
 import io.cyxcloud.cli.simulate.SimulateCommand;
 import io.cyxcloud.cli.status.ClassesCommand;
 import io.cyxcloud.cli.status.StatusCommand;
+import io.cyxcloud.cli.transfer.CatCommand;
 import io.cyxcloud.cli.transfer.CopyCommand;
+import io.cyxcloud.cli.transfer.DiskUsageCommand;
 import io.cyxcloud.cli.transfer.ListCommand;
 import io.cyxcloud.cli.transfer.MakeBucketCommand;
 import io.cyxcloud.cli.transfer.MirrorCommand;
+import io.cyxcloud.cli.transfer.MoveCommand;
+import io.cyxcloud.cli.transfer.PresignCommand;
+import io.cyxcloud.cli.transfer.RemoveBucketCommand;
 import io.cyxcloud.cli.transfer.RemoveCommand;
+import io.cyxcloud.cli.transfer.StatCommand;
 import io.cyxcloud.cli.users.UserCommand;
 import io.cyxcloud.events.log.ArchiveUnavailableException;
 import io.cyxcloud.events.log.LogGapException;
@@ -75,6 +82,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         name = "cyxcloud",
         description = "S3-compatible, erasure-coded object store on an event log.",
         footer = "In a source checkout, './cyxcloud bench' runs the benchmarks.",
+        versionProvider = VersionCommand.class,
         synopsisSubcommandLabel = "COMMAND")
 public final class CyxCloud {
     private static final List<Class<?>> COMMANDS =
@@ -115,6 +123,12 @@ public final class CyxCloud {
                     CopyCommand.class,
                     MirrorCommand.class,
                     RemoveCommand.class,
+                    RemoveBucketCommand.class,
+                    MoveCommand.class,
+                    CatCommand.class,
+                    StatCommand.class,
+                    DiskUsageCommand.class,
+                    PresignCommand.class,
                     PkiCommand.class,
                     KeysCommand.class,
                     UserCommand.class,
@@ -132,7 +146,7 @@ public final class CyxCloud {
     /** The commands that describe all other commands. */
     private static final Set<String> NEED_ALL_COMMANDS = Set.of("completion", "manual");
 
-    private static final Set<String> HELP_OPTIONS = Set.of("-h", "--help");
+    private static final Set<String> HELP_OPTIONS = Set.of("-h", "--help", "-V", "--version");
 
     private static final int EXIT_FAILURE = 1;
     private static final int EXIT_USAGE = 2;
@@ -142,6 +156,13 @@ public final class CyxCloud {
             scope = ScopeType.INHERIT,
             description = "Print a stack trace on error.")
     private boolean verbose;
+
+    @Option(
+            names = {"-V", "--version"},
+            versionHelp = true,
+            description = "Print the version.")
+    @SuppressWarnings("unused") // picocli prints the version
+    private boolean version;
 
     public static void main(String[] arguments) {
         int status = commandLineFor(arguments).execute(arguments);
@@ -186,6 +207,7 @@ public final class CyxCloud {
         CommandLine line = new CommandLine(command);
         commands.forEach(line::addSubcommand);
         addHelp(line);
+        CommandGroups.install(line);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setUsageHelpAutoWidth(true);
         line.setExpandAtFiles(false); // server --join @FILE waits for the file

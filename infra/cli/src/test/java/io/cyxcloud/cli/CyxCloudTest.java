@@ -2,6 +2,7 @@ package io.cyxcloud.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.cli.help.CommandGroups;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -21,6 +22,30 @@ class CyxCloudTest {
                 .forEach((name, command) ->
                         assertThat(out.toString())
                                 .containsPattern("(?m)^  " + name + " +[A-Z].{10,}\\.$"));
+    }
+
+    @Test
+    void everyCommandHasAGroup() {
+        assertThat(CyxCloud.commandLine().getSubcommands().keySet())
+                .as("add a new command to CommandGroups")
+                .allMatch(CommandGroups::contains);
+        assertThat(run("--help")).isZero();
+        assertThat(out.toString())
+                .containsSubsequence("Run a cluster:", "  server ", "(S3):", "  ls ")
+                .doesNotContain("Other:");
+    }
+
+    @Test
+    void subcommandsKeepTheirFlatList() {
+        assertThat(run("keys", "--help")).isZero();
+        assertThat(out.toString()).contains("Commands:", "  rotate ").doesNotContain("Other:");
+    }
+
+    @Test
+    void printsVersion() {
+        CommandLine line = CyxCloud.commandLineFor("--version").setOut(new PrintWriter(out, true));
+        assertThat(line.execute("--version")).isZero();
+        assertThat(out.toString()).matches("cyxcloud .+, Kafka .+, Java .+\\R");
     }
 
     @Test

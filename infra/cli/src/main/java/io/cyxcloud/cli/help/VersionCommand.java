@@ -4,11 +4,12 @@ import io.cyxcloud.server.json.EventJson;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.utils.AppInfoParser;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Option;
 
 /** Prints the versions of CyxCloud, Kafka and Java. */
 @Command(name = "version", description = "Print the versions of CyxCloud, Kafka and Java.")
-public final class VersionCommand implements Callable<Integer> {
+public final class VersionCommand implements Callable<Integer>, IVersionProvider {
     private record Versions(String cyxcloud, String kafka, String java) {}
 
     @Option(names = "--json", description = "Print a JSON object.")
@@ -16,17 +17,24 @@ public final class VersionCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        String packaged = VersionCommand.class.getPackage().getImplementationVersion();
-        Versions versions =
-                new Versions(
-                        packaged == null ? "(not packaged)" : packaged,
-                        AppInfoParser.getVersion(),
-                        Runtime.version().toString());
-        System.out.println(
-                json
-                        ? EventJson.render(versions)
-                        : "cyxcloud %s, Kafka %s, Java %s"
-                                .formatted(versions.cyxcloud, versions.kafka, versions.java));
+        System.out.println(json ? EventJson.render(versions()) : getVersion()[0]);
         return 0;
+    }
+
+    @Override
+    public String[] getVersion() {
+        Versions versions = versions();
+        return new String[] {
+            "cyxcloud %s, Kafka %s, Java %s"
+                    .formatted(versions.cyxcloud, versions.kafka, versions.java)
+        };
+    }
+
+    private static Versions versions() {
+        String packaged = VersionCommand.class.getPackage().getImplementationVersion();
+        return new Versions(
+                packaged == null ? "(not packaged)" : packaged,
+                AppInfoParser.getVersion(),
+                Runtime.version().toString());
     }
 }

@@ -6,26 +6,17 @@ import io.cyxcloud.server.admin.HttpAdminClient;
 import io.cyxcloud.server.admin.api.AdminClient;
 import io.cyxcloud.server.admin.api.Endpoint;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.tools.transfer.S3Connection;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 
 /** The options with which an admin command reaches the admin API. */
 public final class AdminOptions {
-    @Option(
-            names = "--endpoint",
-            paramLabel = "URL",
-            description =
-                    "S3 endpoint or console of a cluster. Credentials come from the default AWS provider chain. Default: AWS_ENDPOINT_URL, or the local cluster (see --data) with an operator's certificate.")
-    private @Nullable String endpoint;
-
+    @Mixin private AwsOptions aws = new AwsOptions();
     @Mixin private BrokerOptions cluster = new BrokerOptions();
 
     /**
@@ -35,22 +26,23 @@ public final class AdminOptions {
      * @param command the command name, reported as the source of the short wait limit
      */
     public AdminClient open(String command) throws InterruptedException {
-        Optional<URI> remote = remote();
+        Optional<S3Connection> remote = connection();
         if (remote.isEmpty()) {
             return AdminService.local(cluster.load(command));
         }
-        AwsCredentialsProvider provider = DefaultCredentialsProvider.builder().build();
+        S3Connection connection = remote.get();
         return HttpAdminClient.connect(
-                remote.get(),
+                connection.endpoint(),
+                connection.sslContext(),
                 () -> {
-                    AwsCredentials key = provider.resolveCredentials();
+                    AwsCredentials key = connection.credentials().resolveCredentials();
                     return new RequestSigner(
                             key.accessKeyId(),
                             key.secretAccessKey(),
                             key instanceof AwsSessionCredentials session
                                     ? session.sessionToken()
                                     : null,
-                            "us-east-1",
+                            connection.region(),
                             HttpAdminClient.SERVICE);
                 });
     }
@@ -65,19 +57,26 @@ public final class AdminOptions {
 
     /** Returns the endpoint, or empty if the options select a cluster by its files or brokers. */
     public Optional<URI> remote() {
-        if (endpoint != null && cluster.isGiven()) {
+        return connection().map(S3Connection::endpoint);
+    }
+
+    /** Returns whether any option selects or configures a cluster. */
+    public boolean isGiven() {
+        return cluster.isGiven() || !aws.given().isEmpty();
+    }
+
+    /** Returns whether an option, rather than the environment, selects an endpoint. */
+    public boolean isEndpointGiven() {
+        return aws.given().selectsEndpoint();
+    }
+
+    private Optional<S3Connection> connection() {
+        Optional<S3Connection> remote = aws.remote(cluster, System.getenv());
+        if (remote.isEmpty() && !aws.given().isEmpty()) {
             throw new OperatorException(
-                    "--endpoint cannot be combined with --data, --bootstrap, --config or --set");
+                    "--region and --ca-bundle need an endpoint: add --endpoint or --profile");
         }
-        String given =
-                endpoint != null || cluster.isGiven()
-                        ? endpoint
-                        : System.getenv("AWS_ENDPOINT_URL");
-        if (given != null && !given.matches("https?://\\S+")) {
-            throw new OperatorException(
-                    "invalid endpoint '" + given + "': expected http://HOST:PORT");
-        }
-        return Optional.ofNullable(given).map(URI::create);
+        return remote;
     }
 
     /** Returns the options for a local cluster. */

@@ -5,6 +5,7 @@ import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.run.LocalServer;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.roles.EmbeddedGateway;
+import io.cyxcloud.tools.transfer.S3Connection;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -13,26 +14,18 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 
 /** Options that select the S3 endpoint and the credentials for a command. */
 public final class EndpointOptions {
     private static final Logger LOG = LoggerFactory.getLogger(EndpointOptions.class);
     private static final int PROBE_MS_MAX = 2_000;
 
-    @Option(
-            names = "--endpoint",
-            paramLabel = "URL",
-            description =
-                    "S3 endpoint. Credentials come from the default AWS provider chain. Default:"
-                            + " AWS_ENDPOINT_URL, or the local cluster (see --data) with its root key.")
-    private @Nullable String endpoint;
+    @Mixin private AwsOptions aws = new AwsOptions();
 
     @Option(
             names = "--direct",
@@ -46,31 +39,35 @@ public final class EndpointOptions {
 
     /** Opens the selected endpoint. The caller must close it. */
     public S3Endpoint open() {
+        return direct ? direct() : open(connection());
+    }
+
+    /** Returns the settings of the selected endpoint, without connecting to it. */
+    public S3Connection connection() {
         if (direct) {
-            return direct();
+            throw new OperatorException("this command needs a gateway's address: omit --direct");
         }
-        String given = endpoint == null ? System.getenv("AWS_ENDPOINT_URL") : endpoint;
-        if (given == null) {
-            Optional<LocalServer> server = cluster.server();
-            return server.isPresent()
-                    ? open(server.get().info().endpoint(), keyIn(server.get().run().credentials()))
-                    : open(
-                            "http://127.0.0.1:" + devCluster().gateway(),
-                            keyIn(cluster.data().resolve("credentials")));
-        }
-        if (!given.matches("https?://.+")) {
-            throw new OperatorException(
-                    "invalid endpoint '" + given + "': expected http://HOST:PORT");
-        }
-        return open(given, DefaultCredentialsProvider.builder().build());
+        return aws.remote(cluster, System.getenv()).orElseGet(this::local);
+    }
+
+    private S3Connection local() {
+        Optional<LocalServer> server = cluster.server();
+        return server.isPresent()
+                ? aws.local(
+                        URI.create(server.get().info().endpoint()),
+                        keyIn(server.get().run().credentials()))
+                : aws.local(
+                        URI.create("http://127.0.0.1:" + devCluster().gateway()),
+                        keyIn(cluster.data().resolve("credentials")));
     }
 
     /**
      * Starts an embedded gateway in this process, because only the gateway implements S3 semantics.
      */
     private S3Endpoint direct() {
-        if (endpoint != null) {
-            throw new OperatorException("--direct and --endpoint cannot be used together");
+        if (!aws.given().isEmpty()) {
+            throw new OperatorException(
+                    "--direct cannot be combined with --endpoint, --profile, --region or --ca-bundle");
         }
         try {
             EmbeddedGateway gateway = EmbeddedGateway.start(cluster.gatewayLoader("--direct"));
@@ -88,11 +85,10 @@ public final class EndpointOptions {
         }
     }
 
-    private static S3Endpoint open(String url, AwsCredentialsProvider credentials) {
-        URI endpoint = URI.create(url);
-        requireListening(endpoint);
-        String region = System.getenv().getOrDefault("AWS_REGION", "us-east-1");
-        return new S3Endpoint(endpoint, region, credentials);
+    static S3Endpoint open(S3Connection connection) {
+        requireListening(connection.endpoint());
+        var _ = connection.credentials().resolveCredentials(); // Fail once, not for each object.
+        return new S3Endpoint(connection);
     }
 
     /** Fails fast if the port is closed. The SDK can wait for minutes on a refused connection. */

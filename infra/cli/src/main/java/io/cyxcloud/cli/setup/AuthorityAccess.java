@@ -3,6 +3,7 @@ package io.cyxcloud.cli.setup;
 import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.server.admin.keys.KeyAccess;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.run.LocalServer;
 import io.cyxcloud.server.pki.CertificateAuthority;

@@ -1,8 +1,7 @@
 package io.cyxcloud.cli.setup;
 
-import io.cyxcloud.cli.dev.DevDirectory;
-import io.cyxcloud.cli.options.BrokerOptions;
-import io.cyxcloud.cli.options.ServerOptions;
+import io.cyxcloud.cli.options.AdminOptions;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyFile;
@@ -10,6 +9,8 @@ import io.cyxcloud.ingest.keys.KeySet;
 import io.cyxcloud.ingest.keys.KeyShares;
 import io.cyxcloud.ingest.keys.Passphrase;
 import io.cyxcloud.ingest.keys.TransitLock;
+import io.cyxcloud.server.admin.api.None;
+import io.cyxcloud.server.admin.keys.KeyApi;
 import io.cyxcloud.server.config.ConfigValue;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
@@ -22,8 +23,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,71 +35,21 @@ public final class KeysCommand {
     private static final String CLUSTER_KEY_FILE =
             "Needs a running cluster. The key file is ingest.keyFile, with ingest.keyPassphrase.";
 
-    /** Options that select the key file and its current passphrase. */
-    static final class KeyOption {
-        @Option(
-                names = "--key-file",
-                paramLabel = "FILE",
-                description =
-                        "Master key file (default: the local server's, or data/keys/master.key).")
-        private @Nullable Path file;
-
-        @Mixin private ServerOptions server = new ServerOptions();
-
-        @Option(
-                names = "--current",
-                paramLabel = "FILE",
-                description =
-                        "File that contains the current passphrase, if the key file is locked.")
-        private @Nullable Path current;
-
-        private <T> T open(KeyFileAction<T> step) throws IOException {
-            try (Passphrase currentPassphrase = current == null ? null : Passphrase.read(current)) {
-                return step.apply(currentPassphrase);
-            } catch (NoSuchFileException e) {
-                throw new OperatorException(e.getFile() + " does not exist", e);
-            } catch (IngestException e) {
-                throw new OperatorException(String.valueOf(e.getMessage()), e);
-            }
-        }
-
-        private KeyAccess access() {
-            return file == null
-                    ? KeyAccess.of(server.find(), DevDirectory.keyFile(server.data()))
-                    : new KeyAccess(file, Optional.empty());
-        }
-
-        private KeySet read() throws IOException {
-            return open(currentPassphrase -> KeyFile.read(access().file(), currentPassphrase));
-        }
-
-        private void change(UnaryOperator<KeySet> change) throws IOException {
-            var _ =
-                    open(currentPassphrase ->
-                            access().change(
-                                            false,
-                                            path ->
-                                                    KeyFile.change(
-                                                            path, currentPassphrase, change)));
-        }
-    }
-
-    private interface KeyFileAction<T> {
-        T apply(@Nullable Passphrase current) throws IOException;
-    }
+    static final String THIS_COPY =
+            "With an endpoint: accept that only the console's key file changes, unless the cluster runs 'cyxcloud server'.";
 
     @Command(name = "list", description = "List the keys. Does not print key material.")
     int list(
-            @Mixin KeyOption key,
+            @Mixin KeyFileOptions.Online key,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
-            throws IOException {
-        KeySet keys = key.read();
+            throws IOException, InterruptedException {
+        List<KeyApi.Key> keys = key.list();
         if (json) {
-            System.out.print(EventJson.lines(keys.summaries()));
+            System.out.print(EventJson.lines(keys));
             return 0;
         }
         System.out.printf("%-40s %8s  %-24s %s%n", "KEY", "VERSIONS", "NEWEST SINCE", "STATE");
-        for (KeySet.Summary summary : keys.summaries()) {
+        for (KeyApi.Key summary : keys) {
             System.out.printf(
                     "%-40s %8d  %-24s %s%n",
                     summary.name(),
@@ -114,9 +63,9 @@ public final class KeysCommand {
     @Command(
             name = "create",
             description = "Create a named key that clients can select with SSE-KMS.")
-    int create(@Mixin KeyOption key, @Parameters(paramLabel = "NAME") String name)
-            throws IOException {
-        key.change(keys -> keys.create(name, System.currentTimeMillis()));
+    int create(@Mixin KeyFileOptions.Online key, @Parameters(paramLabel = "NAME") String name)
+            throws IOException, InterruptedException {
+        key.change(KeyApi.CREATE, name, keys -> keys.create(name, System.currentTimeMillis()));
         System.out.println("created " + name);
         return 0;
     }
@@ -127,7 +76,7 @@ public final class KeysCommand {
                     "Create a new version of a key. New objects use it; existing objects are"
                             + " unchanged and remain readable.")
     int rotate(
-            @Mixin KeyOption key,
+            @Mixin KeyFileOptions.Online key,
             @Option(
                             names = "--after",
                             paramLabel = "TIME",
@@ -146,13 +95,7 @@ public final class KeysCommand {
                                             + " key).")
                     String name)
             throws IOException, InterruptedException {
-        Duration shortest = key.access().activationDelay();
-        boolean isImmediate = delay(after).compareTo(shortest) <= 0;
-        Instant from = Instant.now().plus(isImmediate ? shortest : delay(after));
-        key.change(keys -> keys.rotate(name, from.toEpochMilli()));
-        if (isImmediate) {
-            Thread.sleep(Duration.between(Instant.now(), from));
-        }
+        Instant from = key.rotate(name, delay(after));
         System.out.println("rotated " + name + "; the new version is used from " + from);
         return 0;
     }
@@ -162,12 +105,10 @@ public final class KeysCommand {
             description = "Show what still needs each retired key version.",
             footer = CLUSTER_KEY_FILE)
     int uses(
-            @Mixin BrokerOptions broker,
+            @Mixin AdminOptions admin,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws IOException, InterruptedException {
-        try (RetiredKeys keys = new RetiredKeys(broker)) {
-            keys.printNeeds(json);
-        }
+        KeyJobs.printUses(admin, json);
         return 0;
     }
 
@@ -179,10 +120,8 @@ public final class KeysCommand {
                 "Every gateway and metadata instance must already have the current key file.",
                 CLUSTER_KEY_FILE
             })
-    int rewrap(@Mixin BrokerOptions broker) throws IOException, InterruptedException {
-        try (RetiredKeys keys = new RetiredKeys(broker)) {
-            return keys.rewrap() ? 0 : 1;
-        }
+    int rewrap(@Mixin AdminOptions admin) throws IOException, InterruptedException {
+        return KeyJobs.report(admin, KeyApi.REWRAP, new None());
     }
 
     @Command(
@@ -193,18 +132,22 @@ public final class KeysCommand {
                 CLUSTER_KEY_FILE
             })
     int destroy(
-            @Mixin BrokerOptions broker,
+            @Mixin AdminOptions admin,
             @Option(names = "--yes", description = "Do not prompt for confirmation.") boolean yes,
+            @Option(names = "--this-copy-only", description = THIS_COPY) boolean thisCopyOnly,
             @Parameters(
                             paramLabel = "VERSION",
                             arity = "1..*",
                             description = "Version ids, as 'keys uses' prints them.")
                     List<String> ids)
             throws IOException, InterruptedException {
-        try (RetiredKeys keys = new RetiredKeys(broker)) {
-            keys.destroy(ids, yes);
+        if (!yes
+                && !Terminal.confirm(
+                        "'cyxcloud salvage' will lose data written under these versions, and earlier log exports will be of no use for it. Destroy "
+                                + String.join(", ", ids))) {
+            throw new OperatorException("no key version was destroyed");
         }
-        return 0;
+        return KeyJobs.report(admin, KeyApi.DESTROY, new KeyApi.Destruction(ids, thisCopyOnly));
     }
 
     private static Duration delay(String text) {
@@ -221,17 +164,17 @@ public final class KeysCommand {
             description =
                     "Disable a key. Objects that it protects cannot be read or written until it is"
                             + " enabled again.")
-    int disable(@Mixin KeyOption key, @Parameters(paramLabel = "NAME") String name)
-            throws IOException {
-        key.change(keys -> keys.enable(name, false));
+    int disable(@Mixin KeyFileOptions.Online key, @Parameters(paramLabel = "NAME") String name)
+            throws IOException, InterruptedException {
+        key.change(KeyApi.DISABLE, name, keys -> keys.enable(name, false));
         System.out.println("disabled " + name);
         return 0;
     }
 
     @Command(name = "enable", description = "Enable a disabled key.")
-    int enable(@Mixin KeyOption key, @Parameters(paramLabel = "NAME") String name)
-            throws IOException {
-        key.change(keys -> keys.enable(name, true));
+    int enable(@Mixin KeyFileOptions.Online key, @Parameters(paramLabel = "NAME") String name)
+            throws IOException, InterruptedException {
+        key.change(KeyApi.ENABLE, name, keys -> keys.enable(name, true));
         System.out.println("enabled " + name);
         return 0;
     }
@@ -242,7 +185,7 @@ public final class KeysCommand {
                     "Lock the key file with a passphrase (Argon2id), or change its passphrase. The"
                             + " keys do not change.")
     int lock(
-            @Mixin KeyOption key,
+            @Mixin KeyFileOptions.Offline key,
             @Option(
                             names = "--passphrase",
                             paramLabel = "FILE",
@@ -250,7 +193,7 @@ public final class KeysCommand {
                             description =
                                     "File that contains the new passphrase. Must have mode 600.")
                     Path next)
-            throws IOException {
+            throws IOException, InterruptedException {
         var _ =
                 key.open(currentPassphrase -> {
                     try (Passphrase newPassphrase = Passphrase.read(next)) {
@@ -311,7 +254,7 @@ public final class KeysCommand {
                             paramLabel = "FILE",
                             description = "Passphrase file to create.")
                     Path file)
-            throws IOException {
+            throws IOException, InterruptedException {
         if (Files.exists(file)) {
             throw new OperatorException(file + " already exists");
         }
@@ -329,7 +272,7 @@ public final class KeysCommand {
     @Command(
             name = "unlock",
             description = "Remove the passphrase. The key file then holds the keys unencrypted.")
-    int unlock(@Mixin KeyOption key) throws IOException {
+    int unlock(@Mixin KeyFileOptions.Offline key) throws IOException, InterruptedException {
         var _ =
                 key.open(currentPassphrase -> {
                     if (currentPassphrase == null) {
@@ -354,7 +297,7 @@ public final class KeysCommand {
                     "Split all keys into shares for separate custodians. Any --threshold shares"
                             + " recover the keys; fewer reveal nothing.")
     int escrow(
-            @Mixin KeyOption key,
+            @Mixin KeyFileOptions.Offline key,
             @Option(
                             names = "--shares",
                             defaultValue = "5",
@@ -372,7 +315,7 @@ public final class KeysCommand {
                             description =
                                     "Output directory. Each share is written to its own file.")
                     Path directory)
-            throws IOException {
+            throws IOException, InterruptedException {
         List<Path> written =
                 key.open(currentPassphrase -> {
                     List<String> lines =
@@ -414,8 +357,8 @@ public final class KeysCommand {
                     @Nullable Path passphrase,
             @Parameters(paramLabel = "SHARE", arity = "1..*", description = "Share files.")
                     List<Path> shares)
-            throws IOException {
-        KeyOption keyOption = new KeyOption();
+            throws IOException, InterruptedException {
+        KeyFileOptions.Offline keyOption = new KeyFileOptions.Offline();
         keyOption.current = passphrase;
         int count =
                 keyOption.open(newPassphrase -> {

@@ -1,9 +1,8 @@
 package io.cyxcloud.cli.transfer;
 
-import io.cyxcloud.cli.options.EndpointOptions;
 import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.cli.options.TransferOptions;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.tools.transfer.S3Endpoint;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
@@ -31,6 +30,7 @@ import picocli.CommandLine.Spec;
             "  cyxcloud cp cat.jpg s3://photos/2026/",
             "  cyxcloud cp s3://photos/2026/cat.jpg .",
             "  cyxcloud cp -r holidays s3://photos/holidays",
+            "  cyxcloud cp -r --source-profile old s3://photos s3://photos",
             "Exit code: 0 if everything was copied, 1 otherwise."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -57,7 +57,7 @@ public final class CopyCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
-    @Mixin private EndpointOptions options = new EndpointOptions();
+    @Mixin private TransferOptions options = new TransferOptions();
 
     @Spec private CommandSpec spec;
 
@@ -65,15 +65,13 @@ public final class CopyCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         TransferLocation source = TransferLocation.parse(from);
         TransferLocation target = TransferLocation.parse(to);
-        if (source instanceof Local && target instanceof Local) {
-            throw new OperatorException("the source or the destination must be s3://BUCKET/KEY");
-        }
-        try (S3Endpoint endpoint = options.open();
-                Transfers transfers = new Transfers(endpoint)) {
-            return recursive
-                    ? copyTree(transfers, source, target)
-                    : copySingle(transfers, source, target);
-        }
+        return options.run(
+                source,
+                target,
+                transfers ->
+                        recursive
+                                ? copyTree(transfers, source, target)
+                                : copySingle(transfers, source));
     }
 
     private int copyTree(Transfers transfers, TransferLocation source, TransferLocation target)
@@ -87,23 +85,24 @@ public final class CopyCommand implements Callable<Integer> {
         return outcome.failed() == 0 ? 0 : 1;
     }
 
-    private int copySingle(Transfers transfers, TransferLocation source, TransferLocation target)
-            throws IOException {
+    private int copySingle(Transfers transfers, TransferLocation source) throws IOException {
         TransferItem item = transfers.find(source);
         Outcome outcome;
         try (TransferProgress progress = Terminal.progress(spec, 1, item.sizeBytes())) {
-            transfers.copy(
-                    source,
-                    isDirectory(target) ? target.resolve(source.fileName()) : target,
-                    item,
-                    progress);
+            transfers.copy(source, destination(source, to), item, progress);
             outcome = progress.outcome();
         }
         Terminal.printResult(spec, json, outcome);
         return 0;
     }
 
-    private boolean isDirectory(TransferLocation target) {
+    /** Returns where a single source goes: into TO if that is a directory, and otherwise to TO. */
+    static TransferLocation destination(TransferLocation source, String to) {
+        TransferLocation target = TransferLocation.parse(to);
+        return isDirectory(target, to) ? target.resolve(source.fileName()) : target;
+    }
+
+    private static boolean isDirectory(TransferLocation target, String to) {
         return switch (target) {
             case Remote remote -> remote.key().isEmpty() || remote.key().endsWith("/");
             case Local(var path) -> to.endsWith("/") || Files.isDirectory(path);

@@ -1,12 +1,10 @@
 package io.cyxcloud.cli.transfer;
 
-import io.cyxcloud.cli.options.EndpointOptions;
 import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.cli.options.TransferOptions;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
-import io.cyxcloud.tools.transfer.S3Endpoint;
 import io.cyxcloud.tools.transfer.TransferLocation;
-import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferProgress.Outcome;
 import io.cyxcloud.tools.transfer.Transfers;
 import io.cyxcloud.tools.transfer.core.MirrorPlan;
@@ -33,6 +31,7 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  cyxcloud mirror holidays s3://photos/holidays",
             "  cyxcloud mirror --delete s3://photos /backup/photos",
+            "  cyxcloud mirror --source-profile old s3://photos s3://photos",
             "Exit code: 0 if TO is in sync, 1 otherwise."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -60,7 +59,7 @@ public final class MirrorCommand implements Callable<Integer> {
             description = "Print the result as JSON. With --dry-run, print one line per change.")
     private boolean json;
 
-    @Mixin private EndpointOptions options = new EndpointOptions();
+    @Mixin private TransferOptions options = new TransferOptions();
 
     @Spec private CommandSpec spec;
 
@@ -68,37 +67,34 @@ public final class MirrorCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         TransferLocation source = TransferLocation.parse(from);
         TransferLocation target = TransferLocation.parse(to);
-        if (source instanceof Local && target instanceof Local) {
-            throw new OperatorException("the source or the destination must be s3://BUCKET/PREFIX");
+        return options.run(source, target, transfers -> mirror(transfers, source, target));
+    }
+
+    private int mirror(Transfers transfers, TransferLocation source, TransferLocation target)
+            throws IOException {
+        MirrorPlan plan = transfers.compare(source, target);
+        List<TransferItem> surplus = delete ? plan.surplus() : List.of();
+        if (!surplus.isEmpty() && plan.copies().isEmpty() && plan.sameCount() == 0) {
+            throw new OperatorException(
+                    "%s is empty; refusing to delete everything in %s".formatted(source, target));
         }
-        try (S3Endpoint endpoint = options.open();
-                Transfers transfers = new Transfers(endpoint)) {
-            MirrorPlan plan = transfers.compare(source, target);
-            List<TransferItem> surplus = delete ? plan.surplus() : List.of();
-            if (!surplus.isEmpty() && plan.copies().isEmpty() && plan.sameCount() == 0) {
-                throw new OperatorException(
-                        "%s is empty; refusing to delete everything in %s"
-                                .formatted(source, target));
-            }
-            if (dryRun) {
-                show(
-                        Stream.concat(
-                                        plan.copies().stream()
-                                                .map(item -> new Change("copy", item.name())),
-                                        surplus.stream()
-                                                .map(item -> new Change("delete", item.name())))
-                                .toList());
-                return 0;
-            }
-            Outcome copies = Terminal.copy(spec, transfers, source, target, plan);
-            if (copies.failed() > 0) { // Skip deletions if any copy failed.
-                Terminal.printResult(spec, json, new Done(copies, plan.sameCount(), 0));
-                return 1;
-            }
-            transfers.delete(target, surplus);
-            Terminal.printResult(spec, json, new Done(copies, plan.sameCount(), surplus.size()));
+        if (dryRun) {
+            show(
+                    Stream.concat(
+                                    plan.copies().stream()
+                                            .map(item -> new Change("copy", item.name())),
+                                    surplus.stream().map(item -> new Change("delete", item.name())))
+                            .toList());
             return 0;
         }
+        Outcome copies = Terminal.copy(spec, transfers, source, target, plan);
+        if (copies.failed() > 0) { // Skip deletions if any copy failed.
+            Terminal.printResult(spec, json, new Done(copies, plan.sameCount(), 0));
+            return 1;
+        }
+        transfers.delete(target, surplus);
+        Terminal.printResult(spec, json, new Done(copies, plan.sameCount(), surplus.size()));
+        return 0;
     }
 
     private record Done(Outcome copies, long same, long deleted) {

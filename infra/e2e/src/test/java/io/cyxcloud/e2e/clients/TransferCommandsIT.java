@@ -7,13 +7,18 @@ import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.async.AsyncRequestBody;
+import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /** Copies files to and from a bucket with the CLI. */
 @ExtendWith(SharedCluster.class)
@@ -23,8 +28,10 @@ class TransferCommandsIT {
 
     @TempDir private Path directory;
     private final String data;
+    private final TestCluster cluster;
 
     TransferCommandsIT(TestCluster cluster) {
+        this.cluster = cluster;
         this.data = cluster.directory().toString();
     }
 
@@ -67,6 +74,79 @@ class TransferCommandsIT {
                                 1, "mirror", "--delete", remote, back.toString(), "--data", data))
                 .contains("refusing to delete everything");
         assertThat(back.resolve("a b/new")).exists();
+    }
+
+    /** The source is the same cluster under a second client, as it could be by mistake. */
+    @Test
+    void copiesBetweenEndpointsAndMoves() throws IOException {
+        var _ = cli("mb", "s3://moves");
+        try (S3AsyncClient s3 = cluster.client()) {
+            for (int size : new int[] {0, 10, MULTIPART_BYTES}) {
+                s3.putObject(
+                                put ->
+                                        put.bucket("moves")
+                                                .key("a/" + size)
+                                                .contentType("text/x")
+                                                .metadata(Map.of("m", "1"))
+                                                .tagging("t=2"),
+                                AsyncRequestBody.fromBytes(TestBucketClient.content("x", size)))
+                        .join();
+            }
+        }
+        String url = cluster.endpoint().toString();
+        System.setProperty(
+                "aws.accessKeyId", cluster.credentials().resolveCredentials().accessKeyId());
+        System.setProperty(
+                "aws.secretAccessKey",
+                cluster.credentials().resolveCredentials().secretAccessKey());
+        try {
+            assertThat(cli("mirror", "s3://moves/a", "s3://moves/b", "--source-endpoint", url))
+                    .contains("3 of 3");
+            assertThat(
+                            Commands.output(
+                                    1,
+                                    "mv",
+                                    "-r",
+                                    "s3://moves/a",
+                                    "s3://moves/a/",
+                                    "--source-endpoint",
+                                    url,
+                                    "--data",
+                                    data))
+                    .contains("nothing was moved");
+        } finally {
+            System.clearProperty("aws.accessKeyId");
+            System.clearProperty("aws.secretAccessKey");
+        }
+        assertThat(Commands.output(1, "mv", "s3://moves/a/10", "s3://moves/a/", "--data", data))
+                .contains("nothing was moved");
+        assertThat(
+                        Commands.output(
+                                1,
+                                "mv",
+                                "s3://moves/a/10",
+                                "s3://moves/x",
+                                "--storage-class",
+                                "NONE",
+                                "--data",
+                                data))
+                .contains("InvalidStorageClass");
+        assertThat(cli("mv", "-r", "s3://moves/b", "s3://moves/c")).contains("3 of 3 files moved");
+        for (int size : new int[] {0, 10, MULTIPART_BYTES}) {
+            assertThat(cli("stat", "--json", "s3://moves/c/" + size))
+                    .contains("\"text/x\"", "{\"m\":\"1\"}", "{\"t\":\"2\"}");
+            Path back = directory.resolve("moved" + size);
+            var _ = cli("mv", "s3://moves/c/" + size, back.toString());
+            assertThat(back).hasBinaryContent(TestBucketClient.content("x", size));
+        }
+        try (InputStream shared =
+                URI.create(cli("presign", "s3://moves/a/10").strip()).toURL().openStream()) {
+            assertThat(shared).hasBinaryContent(TestBucketClient.content("x", 10));
+        }
+        assertThat(cli("du", "--json", "s3://moves"))
+                .contains("\"objects\":3,\"sizeBytes\":40000010");
+        assertThat(Commands.output(1, "rb", "s3://moves", "--data", data)).contains("--force");
+        assertThat(cli("rb", "--force", "s3://moves")).contains("3 object versions");
     }
 
     /** Uses {@code --direct}, which bypasses the cluster's gateway. */

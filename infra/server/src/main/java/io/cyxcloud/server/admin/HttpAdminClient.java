@@ -19,6 +19,8 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
 
 /**
  * Calls the admin API over HTTP, and signs each request with an access key. Blocking and
@@ -52,9 +54,21 @@ public final class HttpAdminClient implements AdminClient {
      */
     public static HttpAdminClient connect(URI endpoint, Supplier<RequestSigner> signer)
             throws InterruptedException {
+        return connect(HttpClient.newBuilder(), endpoint, signer);
+    }
+
+    /** Finds the API in the same way, and trusts the authorities of a TLS context. */
+    public static HttpAdminClient connect(
+            URI endpoint, SSLContext tls, Supplier<RequestSigner> signer)
+            throws InterruptedException {
+        return connect(HttpClient.newBuilder().sslContext(tls), endpoint, signer);
+    }
+
+    private static HttpAdminClient connect(
+            HttpClient.Builder builder, URI endpoint, Supplier<RequestSigner> signer)
+            throws InterruptedException {
         HttpClient http =
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
+                builder.version(HttpClient.Version.HTTP_1_1)
                         .connectTimeout(CONNECT_TIMEOUT)
                         .build();
         try {
@@ -132,6 +146,11 @@ public final class HttpAdminClient implements AdminClient {
             return http.send(request, HttpResponse.BodyHandlers.ofByteArray());
         } catch (IOException e) {
             String origin = request.uri().getScheme() + "://" + host(request.uri());
+            if (e instanceof SSLHandshakeException) {
+                throw AdminException.unavailable(
+                        "the TLS handshake with %s failed (%s). For a private authority, set --ca-bundle or AWS_CA_BUNDLE"
+                                .formatted(origin, e.getMessage()));
+            }
             throw AdminException.unavailable(
                     e instanceof ConnectException
                             ? "cannot connect to %s; check the endpoint and that the server is running"

@@ -8,6 +8,8 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -16,11 +18,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.http.nio.netty.NettyNioAsyncHttpClient;
 import software.amazon.awssdk.http.nio.netty.SdkEventLoopGroup;
 import software.amazon.awssdk.regions.Region;
@@ -35,6 +40,7 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.Tag;
 
 /** A path-style client for an S3 endpoint. Blocking and thread-safe. */
 public final class S3Endpoint implements AutoCloseable {
@@ -48,7 +54,10 @@ public final class S3Endpoint implements AutoCloseable {
     /** The quiet period that lets closed connections finish their remaining events. */
     private static final int QUIET_MS = 50;
 
-    private static final long PART_BYTES = 16L << 20;
+    static final long PART_BYTES = 16L << 20;
+
+    /** Larger objects are transferred in parts. */
+    static final long SINGLE_BYTES_MAX = 2 * PART_BYTES;
 
     /** A busy endpoint can take longer than the SDK's default to acknowledge an upload. */
     private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
@@ -73,7 +82,11 @@ public final class S3Endpoint implements AutoCloseable {
     private final Runnable onClose;
 
     public S3Endpoint(URI endpoint, String region, AwsCredentialsProvider credentials) {
-        this(endpoint, region, credentials, () -> {});
+        this(new S3Connection(endpoint, region, credentials, null));
+    }
+
+    public S3Endpoint(S3Connection connection) {
+        this(connection, REQUEST_TIMEOUT, () -> {}, S3Endpoint::useMultipart);
     }
 
     /**
@@ -92,7 +105,11 @@ public final class S3Endpoint implements AutoCloseable {
             AwsCredentialsProvider credentials,
             Duration requestTimeout,
             Runnable onClose) {
-        this(endpoint, region, credentials, requestTimeout, onClose, S3Endpoint::useMultipart);
+        this(
+                new S3Connection(endpoint, region, credentials, null),
+                requestTimeout,
+                onClose,
+                S3Endpoint::useMultipart);
     }
 
     /** Creates a client with the given options in place of automatic multipart transfers. */
@@ -101,31 +118,37 @@ public final class S3Endpoint implements AutoCloseable {
             String region,
             AwsCredentialsProvider credentials,
             Consumer<S3AsyncClientBuilder> options) {
-        this(endpoint, region, credentials, REQUEST_TIMEOUT, () -> {}, options);
+        this(
+                new S3Connection(endpoint, region, credentials, null),
+                REQUEST_TIMEOUT,
+                () -> {},
+                options);
     }
 
     private S3Endpoint(
-            URI endpoint,
-            String region,
-            AwsCredentialsProvider credentials,
+            S3Connection connection,
             Duration requestTimeout,
             Runnable onClose,
             Consumer<S3AsyncClientBuilder> options) {
         this.requestTimeout = requestTimeout;
         this.onClose = onClose;
+        URI endpoint = connection.endpoint();
+        TrustManagerFactory trust = connection.trust();
         this.client =
                 S3AsyncClient.builder()
                         .httpClientBuilder(
                                 NettyNioAsyncHttpClient.builder()
                                         .sslProvider(tlsProvider(endpoint))
+                                        .tlsTrustManagersProvider(
+                                                trust == null ? null : trust::getTrustManagers)
                                         .eventLoopGroup(SdkEventLoopGroup.create(threads))
                                         .maxConcurrency(CONNECTIONS_MAX)
                                         .readTimeout(SILENCE_MAX)
                                         .writeTimeout(SILENCE_MAX)
                                         .connectionAcquisitionTimeout(CONNECTION_WAIT_MAX))
                         .endpointOverride(endpoint)
-                        .region(Region.of(region))
-                        .credentialsProvider(credentials)
+                        .region(Region.of(connection.region()))
+                        .credentialsProvider(connection.credentials())
                         .forcePathStyle(true)
                         .applyMutation(options)
                         .build();
@@ -141,7 +164,8 @@ public final class S3Endpoint implements AutoCloseable {
     private static void useMultipart(S3AsyncClientBuilder client) {
         client.multipartEnabled(true)
                 .multipartConfiguration(parts ->
-                        parts.thresholdInBytes(2 * PART_BYTES).minimumPartSizeInBytes(PART_BYTES));
+                        parts.thresholdInBytes(SINGLE_BYTES_MAX)
+                                .minimumPartSizeInBytes(PART_BYTES));
     }
 
     /** Returns a provider of one fixed key pair. */
@@ -235,18 +259,79 @@ public final class S3Endpoint implements AutoCloseable {
      * @throws OperatorException if the object does not exist
      */
     public TransferItem find(Remote object) {
-        HeadObjectResponse head =
-                awaitWithTimeout(
-                        client.headObject(
-                                request -> request.bucket(object.bucket()).key(object.key())));
+        HeadObjectResponse head = head(object, null);
         return new TransferItem(
                 object.key(), head.contentLength(), head.lastModified().toEpochMilli());
     }
 
+    /** Returns the metadata of an object, or of one of its versions. */
+    public HeadObjectResponse head(Remote object, @Nullable String versionId) {
+        if (object.key().isEmpty()) {
+            throw new OperatorException(object + " is a bucket: expected s3://BUCKET/KEY");
+        }
+        return awaitWithTimeout(
+                client.headObject(request ->
+                        request.bucket(object.bucket()).key(object.key()).versionId(versionId)));
+    }
+
+    /**
+     * Returns the tags of an object, or of one of its versions. An endpoint that does not implement
+     * tagging has none.
+     */
+    public List<Tag> tags(Remote object, @Nullable String versionId) {
+        try {
+            return awaitWithTimeout(
+                            client.getObjectTagging(request ->
+                                    request.bucket(object.bucket())
+                                            .key(object.key())
+                                            .versionId(versionId)))
+                    .tagSet();
+        } catch (OperatorException e) {
+            if (status(e) == HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the HTTP status of a failed request, or 0 if there was no response. */
+    public static int status(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof S3Exception error) {
+                return error.statusCode();
+            }
+        }
+        return 0;
+    }
+
+    /**
+     * Opens the content of an object. The caller must close it.
+     *
+     * @param range the value of a Range header, or null for all bytes
+     */
+    public InputStream read(Remote object, @Nullable String versionId, @Nullable String range) {
+        if (head(object, versionId).contentLength() == 0 && range == null) {
+            return InputStream.nullInputStream();
+        }
+        // With a range, the SDK sends one request instead of buffering parts.
+        return await(
+                client.getObject(
+                        request ->
+                                request.bucket(object.bucket())
+                                        .key(object.key())
+                                        .versionId(versionId)
+                                        .range(range == null ? "bytes=0-" : range),
+                        AsyncResponseTransformer.toBlockingInputStream()));
+    }
+
     /** Deletes up to {@link #DELETE_BATCH_MAX} objects. Missing objects count as deleted. */
     public void delete(String bucket, List<String> keys) {
-        List<ObjectIdentifier> all =
-                keys.stream().map(key -> ObjectIdentifier.builder().key(key).build()).toList();
+        deleteVersions(
+                bucket,
+                keys.stream().map(key -> ObjectIdentifier.builder().key(key).build()).toList());
+    }
+
+    void deleteVersions(String bucket, List<ObjectIdentifier> all) {
         var errors =
                 awaitWithTimeout(
                                 client.deleteObjects(request ->
@@ -257,14 +342,14 @@ public final class S3Endpoint implements AutoCloseable {
                     "%d of %d objects could not be deleted: %s: %s"
                             .formatted(
                                     errors.size(),
-                                    keys.size(),
+                                    all.size(),
                                     errors.getFirst().key(),
                                     errors.getFirst().message()));
         }
     }
 
     /** Waits with a timeout, because the SDK retries an unresponsive endpoint for minutes. */
-    private <T> T awaitWithTimeout(CompletableFuture<T> future) {
+    <T> T awaitWithTimeout(CompletableFuture<T> future) {
         return await(future.orTimeout(requestTimeout.toMillis(), TimeUnit.MILLISECONDS));
     }
 
@@ -287,7 +372,11 @@ public final class S3Endpoint implements AutoCloseable {
             case S3Exception error -> text(error);
             case TimeoutException _ ->
                     "the endpoint did not respond; check that it is still running";
-            default -> String.valueOf(failure.getMessage());
+            default ->
+                    failure.getCause() instanceof SSLHandshakeException handshake
+                            ? "the TLS handshake failed (%s). For a private authority, set --ca-bundle or AWS_CA_BUNDLE"
+                                    .formatted(handshake.getMessage())
+                            : String.valueOf(failure.getMessage());
         };
     }
 

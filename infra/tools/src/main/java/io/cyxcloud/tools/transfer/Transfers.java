@@ -6,6 +6,7 @@ import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.core.MirrorPlan;
 import io.cyxcloud.tools.transfer.core.TransferItem;
+import io.vertx.core.Context;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,8 +34,16 @@ import software.amazon.awssdk.transfer.s3.progress.TransferListener;
 public final class Transfers implements AutoCloseable {
     private static final int PARALLELISM = 16;
 
+    private final S3Endpoint source;
     private final S3Endpoint endpoint;
+    private final CopySettings settings;
+    private final ObjectCopier copier;
     private final S3TransferManager manager;
+
+    /** Transfers one item. */
+    interface Step {
+        void run(TransferItem item) throws IOException;
+    }
 
     /**
      * An object's metadata.
@@ -48,8 +57,29 @@ public final class Transfers implements AutoCloseable {
             Map<String, String> tags) {}
 
     public Transfers(S3Endpoint endpoint) {
+        this(endpoint, endpoint, new CopySettings(null, true));
+    }
+
+    /**
+     * Prepares transfers.
+     *
+     * @param source serves the sources of copies between buckets; may be {@code endpoint}, which
+     *     serves everything else
+     */
+    public Transfers(S3Endpoint source, S3Endpoint endpoint, CopySettings settings) {
+        this.source = source;
         this.endpoint = endpoint;
+        this.settings = settings;
+        this.copier = new ObjectCopier(source, endpoint, settings);
         this.manager = S3TransferManager.builder().s3Client(endpoint.client()).build();
+    }
+
+    S3Endpoint source() {
+        return source;
+    }
+
+    boolean isSameBucket(Remote object) {
+        return copier.isSameBucket(object);
     }
 
     /** Plans the changes that make {@code target} a mirror of {@code source}. */
@@ -66,7 +96,7 @@ public final class Transfers implements AutoCloseable {
         if (source instanceof Local(Path path) && !Files.isDirectory(path)) {
             throw new OperatorException(path + " is not a directory");
         }
-        return TransferListing.of(source, endpoint);
+        return TransferListing.of(source, this.source);
     }
 
     /**
@@ -75,7 +105,7 @@ public final class Transfers implements AutoCloseable {
      */
     public TransferItem find(TransferLocation location) throws IOException {
         return switch (location) {
-            case Remote remote -> endpoint.find(remote);
+            case Remote remote -> source.find(remote);
             case Local(Path path) -> {
                 if (!Files.isRegularFile(path)) {
                     throw new OperatorException(
@@ -95,16 +125,25 @@ public final class Transfers implements AutoCloseable {
             TransferLocation target,
             List<TransferItem> items,
             TransferProgress progress) {
+        forEach(
+                items,
+                progress,
+                item ->
+                        copy(
+                                source.resolve(item.name()),
+                                target.resolve(item.name()),
+                                item,
+                                progress));
+    }
+
+    /** Runs a step for each item in parallel, and reports each failure. */
+    static void forEach(List<TransferItem> items, TransferProgress progress, Step step) {
         try (ExecutorService workers =
                 Executors.newFixedThreadPool(PARALLELISM, Thread.ofVirtual().factory())) {
             for (TransferItem item : items) {
                 workers.execute(() -> {
                     try {
-                        copy(
-                                source.resolve(item.name()),
-                                target.resolve(item.name()),
-                                item,
-                                progress);
+                        step.run(item);
                     } catch (IOException | RuntimeException e) {
                         progress.printLine(item.name() + ": " + describe(e));
                     }
@@ -127,6 +166,17 @@ public final class Transfers implements AutoCloseable {
             TransferItem item,
             TransferProgress progress)
             throws IOException {
+        copyData(source, target, item, progress);
+        progress.fileCompleted();
+    }
+
+    /** Copies one file or object without counting it as completed. */
+    void copyData(
+            TransferLocation source,
+            TransferLocation target,
+            TransferItem item,
+            TransferProgress progress)
+            throws IOException {
         ByteProgressListener listener = new ByteProgressListener(progress);
         switch (source) {
             case Local(Path path) -> {
@@ -138,18 +188,21 @@ public final class Transfers implements AutoCloseable {
             case Remote remote -> {
                 switch (target) {
                     case Local(Path path) -> download(remote, path, item, listener);
-                    case Remote to -> copy(remote, to);
+                    case Remote to -> copier.copy(remote, to, listener::setTransferred);
                 }
             }
         }
         listener.setTransferred(item.sizeBytes());
-        progress.fileCompleted();
     }
 
     private void upload(Path file, Remote target, TransferListener listener) {
         upload(
                 file,
-                PutObjectRequest.builder().bucket(target.bucket()).key(target.key()).build(),
+                PutObjectRequest.builder()
+                        .bucket(target.bucket())
+                        .key(target.key())
+                        .storageClass(settings.storageClass())
+                        .build(),
                 List.of(listener));
     }
 
@@ -218,19 +271,6 @@ public final class Transfers implements AutoCloseable {
         } finally {
             Files.deleteIfExists(part);
         }
-    }
-
-    /** Performs a server-side copy. */
-    private void copy(Remote source, Remote target) {
-        var _ =
-                S3Endpoint.await(
-                        manager.copy(copy ->
-                                        copy.copyObjectRequest(request ->
-                                                request.sourceBucket(source.bucket())
-                                                        .sourceKey(source.key())
-                                                        .destinationBucket(target.bucket())
-                                                        .destinationKey(target.key())))
-                                .completionFuture());
     }
 
     /** Deletes the given items below a location. */

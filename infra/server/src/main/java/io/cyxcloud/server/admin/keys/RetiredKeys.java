@@ -1,23 +1,18 @@
-package io.cyxcloud.cli.setup;
+package io.cyxcloud.server.admin.keys;
 
-import io.cyxcloud.cli.options.BrokerOptions;
-import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyFile;
 import io.cyxcloud.ingest.keys.KeySet;
 import io.cyxcloud.ingest.keys.KeySet.RetiredVersion;
 import io.cyxcloud.ingest.keys.Passphrase;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.server.admin.api.AdminCluster;
 import io.cyxcloud.server.admin.identity.UserRegistry;
 import io.cyxcloud.server.checkpoint.CheckpointClient;
 import io.cyxcloud.server.clusterfiles.ClusterFiles;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.json.EventJson;
-import io.cyxcloud.tools.keys.KeyInventory;
-import io.cyxcloud.tools.keys.KeyNeeds;
-import io.cyxcloud.tools.keys.KeyRewrap;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -29,17 +24,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the {@code keys} commands that need a running cluster. They concern retired versions:
- * those that a later version of their key has replaced. Blocking and not thread-safe.
+ * Carries out the key operations that need a running cluster. They concern retired versions: those
+ * that a later version of their key has replaced. Blocking and not thread-safe.
  */
-final class RetiredKeys implements AutoCloseable {
+final class RetiredKeys {
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofHours(1);
-    private static final String ROW = "%-16s %-21s %-24s %9s %9s %7s %7s %7s%n";
 
-    private record Row(RetiredVersion version, KeyNeeds needs) {}
-
-    private interface KeyFileAction<T> {
-        T apply(Path file, @Nullable Passphrase passphrase) throws IOException;
+    interface KeyFileAction<T> {
+        T apply(Path file, @Nullable Passphrase passphrase)
+                throws IOException, InterruptedException;
     }
 
     private final CyxConfig config;
@@ -47,69 +40,47 @@ final class RetiredKeys implements AutoCloseable {
     private final List<RetiredVersion> retired;
     private final ProcessContext context;
 
-    RetiredKeys(BrokerOptions broker) throws IOException, InterruptedException {
-        this.config = broker.awaitCluster("keys");
-        Path file = config.ingest().keyFile();
-        this.keyFile =
-                new KeyAccess(
-                        file,
-                        broker.server().filter(server -> server.run().keyFile().equals(file)));
+    RetiredKeys(AdminCluster cluster, KeyAccess keyFile) throws IOException, InterruptedException {
+        this.config = cluster.config();
+        this.keyFile = keyFile;
+        this.context = cluster.context();
         this.retired = withKeyFile(config, KeyFile::read).retired(System.currentTimeMillis());
-        this.context = ProcessContext.connect(config, false, _ -> {});
     }
 
-    /** Prints what needs each retired version. */
-    void printNeeds(boolean json) throws IOException {
+    /** Returns what needs each retired version. */
+    KeyApi.Uses uses() throws IOException {
         Map<String, KeyNeeds> needs = retired.isEmpty() ? Map.of() : inventory(retired).needs();
-        List<Row> rows =
+        return new KeyApi.Uses(
                 retired.stream()
-                        .map(one -> new Row(one, needs.getOrDefault(one.id(), KeyNeeds.NONE)))
-                        .toList();
-        if (json) {
-            System.out.print(EventJson.lines(rows));
-        } else if (rows.isEmpty()) {
-            System.out.println("no key has a retired version");
-        } else {
-            System.out.printf(
-                    ROW, "KEY", "VERSION", "RETIRED", "OBJECTS", "HISTORY", "PARTS", "SECRETS",
-                    "BACKUP");
-            for (Row row : rows) {
-                KeyNeeds of = row.needs();
-                System.out.printf(
-                        ROW,
-                        row.version().name(),
-                        row.version().id(),
-                        Instant.ofEpochMilli(row.version().untilMs()),
-                        of.versionCount(),
-                        of.historyCount(),
-                        of.partCount(),
-                        of.secretCount(),
-                        of.fileCount());
-            }
-            System.out.println(
-                    "The labels that 'cyxcloud salvage' reads also need the versions that were current when their data was written.");
-        }
+                        .map(one ->
+                                new KeyApi.Use(
+                                        new KeyApi.Version(
+                                                one.name(), one.id(), one.fromMs(), one.untilMs()),
+                                        needs.getOrDefault(one.id(), KeyNeeds.NONE)))
+                        .toList());
     }
 
-    /** Rewraps everything that it can, and returns whether nothing failed. */
-    boolean rewrap() throws IOException {
+    /** Rewraps everything that it can. */
+    KeyApi.KeyReport rewrap() throws IOException {
         if (retired.isEmpty()) {
-            System.out.println("no key has a retired version; see 'cyxcloud keys rotate'");
-            return true;
+            return new KeyApi.KeyReport(
+                    List.of("no key has a retired version; see 'cyxcloud keys rotate'"), 0);
         }
+        List<String> lines = new ArrayList<>();
         Metadata metadata = context.metadata(config);
         try (UserRegistry users = UserRegistry.connect(config);
                 ClusterFiles files = ClusterFiles.open(config, context, metadata)) {
             KeyRewrap.Result result =
-                    new KeyRewrap(context.keys(config), metadata, users, files, System.out::println)
+                    new KeyRewrap(context.keys(config), metadata, users, files, lines::add)
                             .run(inventory(retired));
-            System.out.printf(
-                    "rewrapped %,d object versions, %,d secrets and %,d backup files; %,d failed%n",
-                    result.versionCount(),
-                    result.secretCount(),
-                    result.fileCount(),
-                    result.failureCount());
-            return result.failureCount() == 0;
+            lines.add(
+                    "rewrapped %,d object versions, %,d secrets and %,d backup files; %,d failed"
+                            .formatted(
+                                    result.versionCount(),
+                                    result.secretCount(),
+                                    result.fileCount(),
+                                    result.failureCount()));
+            return new KeyApi.KeyReport(lines, result.failureCount());
         }
     }
 
@@ -118,21 +89,12 @@ final class RetiredKeys implements AutoCloseable {
      *
      * @throws OperatorException if anything may still need one of them
      */
-    void destroy(List<String> ids, boolean confirmed) throws IOException, InterruptedException {
+    KeyApi.KeyReport destroy(List<String> ids) throws IOException, InterruptedException {
         List<RetiredVersion> versions = ids.stream().distinct().map(this::destroyable).toList();
         // A machine that is down could return with an old key file, and write with these versions.
         keyFile.requireEverywhere();
         requireUnneeded(versions);
-        long untilMs = versions.stream().mapToLong(RetiredVersion::untilMs).max().orElseThrow();
-        String prompt =
-                "'cyxcloud salvage' will lose data written before %s, and earlier log exports will be of no use for it. Destroy %s"
-                        .formatted(Instant.ofEpochMilli(untilMs), String.join(", ", ids));
-        if (!confirmed && !Terminal.confirm(prompt)) {
-            throw new OperatorException("no key version was destroyed");
-        }
-        if (config.log().checkpoints()) {
-            System.out.println(
-                    "waiting for a checkpoint, so that a recovery has the rewrapped keys");
+        if (config.log().checkpoints()) { // A recovery must have the rewrapped keys.
             try (CheckpointClient checkpoints = new CheckpointClient(context.kafka())) {
                 var _ = checkpoints.request(false, CHECKPOINT_TIMEOUT, _ -> {});
             }
@@ -150,9 +112,10 @@ final class RetiredKeys implements AutoCloseable {
                                                         file,
                                                         passphrase,
                                                         keys -> without(keys, versions))));
-        versions.forEach(one -> System.out.println("destroyed " + one.id() + " of " + one.name()));
-        System.out.println(
-                "Replace every other copy of " + keyFile.name() + ", and the escrow shares.");
+        List<String> lines = new ArrayList<>();
+        versions.forEach(one -> lines.add("destroyed " + one.id() + " of " + one.name()));
+        lines.add("Replace every other copy of " + keyFile.name() + ", and the escrow shares.");
+        return new KeyApi.KeyReport(lines, 0);
     }
 
     private static KeySet without(KeySet before, List<RetiredVersion> versions) {
@@ -161,11 +124,6 @@ final class RetiredKeys implements AutoCloseable {
             keys = keys.destroy(version.id(), System.currentTimeMillis());
         }
         return keys;
-    }
-
-    @Override
-    public void close() {
-        context.close();
     }
 
     /** An upload that began before the rotation has no row until it commits, within its lease. */
@@ -229,7 +187,8 @@ final class RetiredKeys implements AutoCloseable {
                 versions.stream().map(RetiredVersion::id).toList());
     }
 
-    private static <T> T withKeyFile(CyxConfig config, KeyFileAction<T> action) throws IOException {
+    static <T> T withKeyFile(CyxConfig config, KeyFileAction<T> action)
+            throws IOException, InterruptedException {
         Path locked = config.ingest().keyPassphrase();
         try (Passphrase passphrase = locked.toString().isEmpty() ? null : Passphrase.read(locked)) {
             return action.apply(config.ingest().keyFile(), passphrase);

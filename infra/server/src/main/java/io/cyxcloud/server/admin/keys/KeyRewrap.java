@@ -1,4 +1,4 @@
-package io.cyxcloud.tools.keys;
+package io.cyxcloud.server.admin.keys;
 
 import static java.util.Objects.requireNonNull;
 

@@ -1,4 +1,4 @@
-package io.cyxcloud.tools.keys;
+package io.cyxcloud.server.admin.keys;
 
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.log.EventTail;

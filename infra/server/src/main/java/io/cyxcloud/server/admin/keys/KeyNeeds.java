@@ -1,4 +1,4 @@
-package io.cyxcloud.tools.keys;
+package io.cyxcloud.server.admin.keys;
 
 import io.cyxcloud.events.query.KeyUse;
 import io.cyxcloud.events.value.SystemBucket;

@@ -1,0 +1,70 @@
+package io.cyxcloud.cli.options;
+
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.tools.transfer.S3Connection;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+
+/** The options that select an endpoint and its credentials, for S3 and admin commands alike. */
+final class AwsOptions {
+    @Option(
+            names = "--endpoint",
+            paramLabel = "URL",
+            description =
+                    "Cluster endpoint. Default: AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, the profile's endpoint_url, or the local cluster (see --data).")
+    private @Nullable String endpoint;
+
+    @Option(
+            names = "--profile",
+            paramLabel = "NAME",
+            description =
+                    "AWS profile. Default: the AWS environment variables, then the default profile.")
+    private @Nullable String profile;
+
+    @Option(
+            names = "--region",
+            paramLabel = "REGION",
+            description = "Signing region. Default: AWS_REGION, the profile's, or us-east-1.")
+    private @Nullable String region;
+
+    @Option(
+            names = "--ca-bundle",
+            paramLabel = "FILE",
+            description =
+                    "PEM file of the authorities to trust. Default: AWS_CA_BUNDLE, or the profile's.")
+    private @Nullable Path caBundle;
+
+    AwsSettings.Given given() {
+        return new AwsSettings.Given(endpoint, profile, region, caBundle);
+    }
+
+    /**
+     * Returns the endpoint's settings, or empty for a local cluster. Options for a local cluster
+     * win over the environment.
+     */
+    Optional<S3Connection> remote(BrokerOptions cluster, Map<String, String> environment) {
+        if (cluster.isGiven()) {
+            if (given().selectsEndpoint()) {
+                throw new OperatorException(
+                        (endpoint != null ? "--endpoint" : "--profile")
+                                + " cannot be combined with --data, --bootstrap, --config or --set");
+            }
+            return Optional.empty();
+        }
+        AwsSettings settings = new AwsSettings(given(), environment);
+        return settings.endpoint().map(settings::connection);
+    }
+
+    /** Returns the settings for a local cluster's gateway. AWS_PROFILE does not apply to it. */
+    S3Connection local(URI gateway, AwsCredentialsProvider root) {
+        Map<String, String> environment = new HashMap<>(System.getenv());
+        environment.remove("AWS_PROFILE");
+        return new AwsSettings(given(), environment).connection(gateway, root);
+    }
+}
