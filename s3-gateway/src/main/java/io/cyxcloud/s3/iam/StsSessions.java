@@ -57,7 +57,7 @@ final class StsSessions {
                 call.directory(),
                 out,
                 caller.ownerId(),
-                new Session("", "", caller.accessKey(), call.nowMs()),
+                new Session("", "", Session.sourceOf(caller), call.nowMs()),
                 call.nowMs() + seconds * MS_PER_S,
                 "");
     }
@@ -80,7 +80,9 @@ final class StsSessions {
                 new Session(
                         role.entity().name(),
                         request.session(),
-                        callerSession == null ? caller.accessKey() : callerSession.sourceKey(),
+                        callerSession == null
+                                ? Session.sourceOf(caller)
+                                : callerSession.sourceKey(),
                         call.nowMs()),
                 call.nowMs() + roleSeconds(call.form(), secondsMax) * MS_PER_S,
                 request.policy());

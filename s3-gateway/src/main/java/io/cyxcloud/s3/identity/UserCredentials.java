@@ -72,7 +72,9 @@ public final class UserCredentials implements Credentials {
         Session session = known.session();
         if (session.hasSource()) {
             Credential source =
-                    find(session.sourceKey()).orElseThrow(S3Error.INVALID_TOKEN::failure);
+                    find(session.sourceId())
+                            .filter(session::wasCreatedBy)
+                            .orElseThrow(S3Error.INVALID_TOKEN::failure);
             if (!session.hasRole() && !source.ownerId().equals(known.ownerId())) {
                 throw S3Error.INVALID_TOKEN.failure(); // the source key now belongs to another user
             }

@@ -1,12 +1,14 @@
 package io.cyxcloud.s3.auth.core;
 
+import io.cyxcloud.s3.protocol.core.Hashes;
+
 /**
  * The session behind a temporary access key.
  *
  * @param role the assumed role; empty for a session of the user itself
  * @param name the session name that the client chose
- * @param sourceKey the long-term access key that created the session and must remain valid; empty
- *     for a role assumed with a web identity token
+ * @param sourceKey the long-term access key that created the session and must remain valid, as
+ *     {@link #sourceOf} returns it; empty for a role assumed with a web identity token
  * @param issuedMs when the session was created, Unix ms
  */
 public record Session(String role, String name, String sourceKey, long issuedMs) {
@@ -20,8 +22,33 @@ public record Session(String role, String name, String sourceKey, long issuedMs)
         return role.equals(FEDERATED_ROLE);
     }
 
+    private static final int FINGERPRINT_CHARS = 8;
+
     public boolean hasRole() {
         return !role.isEmpty();
+    }
+
+    /**
+     * Identifies a long-term key by its id and a fingerprint of its secret. An id can be chosen
+     * again after its deletion, which must not revive the old sessions.
+     */
+    public static String sourceOf(Credential key) {
+        return key.accessKey()
+                + "/"
+                + Hashes.sha256Hex(key.accessKey() + key.secretKey())
+                        .substring(0, FINGERPRINT_CHARS);
+    }
+
+    /** Returns the id of the source key. */
+    public String sourceId() {
+        return sourceKey.split("/", 2)[0];
+    }
+
+    /**
+     * Returns whether this key created the session. Tokens of older versions have no fingerprint.
+     */
+    public boolean wasCreatedBy(Credential key) {
+        return sourceKey.equals(sourceOf(key)) || sourceKey.equals(key.accessKey());
     }
 
     /** Returns whether the session was created with a long-term access key. */

@@ -19,7 +19,7 @@ final class PolicyTemplates {
     private static List<PolicyApi.PolicyTemplate> forBucket(String bucket) {
         return List.of(
                 template(
-                        "Anyone may download",
+                        "Public downloads",
                         bucket,
                         "{'Effect':'Allow','Principal':'*','Action':'s3:GetObject','Resource':'ARN/*'}"),
                 template(

@@ -1,0 +1,176 @@
+package io.cyxcloud.e2e.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.events.identity.EntityKind;
+import io.cyxcloud.s3.auth.core.RequestSigner;
+import io.cyxcloud.server.admin.HttpAdminClient;
+import io.cyxcloud.server.admin.api.AdminClient;
+import io.cyxcloud.server.admin.api.AdminException;
+import io.cyxcloud.server.admin.api.None;
+import io.cyxcloud.server.admin.identity.PolicyApi;
+import io.cyxcloud.server.admin.identity.UserApi;
+import io.cyxcloud.testkit.cluster.SharedCluster;
+import io.cyxcloud.testkit.cluster.TestCluster;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3AsyncClient;
+
+/** Manages identities over HTTP, as root and as restricted users. */
+@ExtendWith(SharedCluster.class)
+class IdentityApiIT {
+    private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(30);
+    private static final String SECRET = "a/chosen+secret";
+    private static final PolicyApi.Holder USERS = PolicyApi.of(EntityKind.USER);
+
+    private final TestCluster cluster;
+
+    IdentityApiIT(TestCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    @Test
+    void chosenKeyAndBuiltInPolicyWorkInS3(S3AsyncClient s3) throws Exception {
+        s3.createBucket(b -> b.bucket("api-photos")).join();
+        try (AdminClient root = root();
+                AdminClient _ = user(root, "api-reader", "read-only:api-photos");
+                S3AsyncClient reader =
+                        S3AsyncClient.builder()
+                                .httpClientBuilder(TestCluster.httpClient())
+                                .endpointOverride(cluster.endpoint())
+                                .region(Region.US_EAST_1)
+                                .forcePathStyle(true)
+                                .credentialsProvider(
+                                        StaticCredentialsProvider.create(
+                                                AwsBasicCredentials.create("api-reader", SECRET)))
+                                .build()) {
+            Awaitility.await()
+                    .atMost(PROPAGATION_TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> reader.listObjectsV2(b -> b.bucket("api-photos")).join() != null);
+            assertThatThrownBy(
+                            () -> reader.deleteObject(b -> b.bucket("api-photos").key("k")).join())
+                    .hasMessageContaining("403");
+            assertThat(check(root, "s3:GetObject").allowed()).isTrue();
+            assertThat(check(root, "s3:DeleteObject").allowed()).isFalse();
+            s3.putBucketPolicy(b ->
+                            b.bucket("api-photos")
+                                    .policy(
+                                            "{\"Statement\":{\"Effect\":\"Deny\",\"Principal\":\"*\",\"Action\":\"s3:GetObject\",\"Resource\":\"arn:aws:s3:::api-photos/*\"}}"))
+                    .join();
+            assertThat(check(root, "s3:GetObject"))
+                    .isEqualTo(new PolicyApi.AccessResult(false, "The bucket policy denies it."));
+
+            assertStatus(
+                    409,
+                    () ->
+                            root.call(
+                                    UserApi.CREATE_KEY,
+                                    new UserApi.NewKey(
+                                            "api-reader",
+                                            cluster.roles().credentials().accessKey(),
+                                            SECRET)));
+            assertStatus(
+                    400,
+                    () ->
+                            root.call(
+                                    UserApi.CREATE_KEY,
+                                    new UserApi.NewKey("api-reader", "other", "short")));
+            assertStatus(400, () -> root.call(PolicyApi.DELETE, new UserApi.Name("read-only")));
+        }
+    }
+
+    @Test
+    void denyOfAnIamActionHoldsOnTheAdminApi() throws Exception {
+        try (AdminClient root = root();
+                AdminClient admin = user(root, "api-team-admin", "administrator");
+                AdminClient plain = user(root, "api-team-plain", "read-write")) {
+            UserApi.UserPage first =
+                    admin.call(UserApi.LIST, new UserApi.UserQuery("api-team", null, 1));
+            assertThat(first.users())
+                    .extracting(UserApi.User::name)
+                    .containsExactly("api-team-admin");
+            UserApi.UserPage second =
+                    admin.call(UserApi.LIST, new UserApi.UserQuery("api-team", first.next(), 1));
+            assertThat(second.users())
+                    .extracting(UserApi.User::name)
+                    .containsExactly("api-team-plain");
+            assertThat(second.next()).isNull();
+
+            assertStatus(
+                    403,
+                    () ->
+                            plain.call(
+                                    USERS.attach(),
+                                    new PolicyApi.Binding("api-team-plain", "administrator")));
+            assertStatus(
+                    404,
+                    () -> plain.call(UserApi.DELETE_OWN_KEY, new UserApi.KeyId("api-team-admin")));
+            String own = plain.call(UserApi.CREATE_OWN_KEY, None.VALUE).accessKey();
+            var _ = plain.call(UserApi.DELETE_OWN_KEY, new UserApi.KeyId(own));
+
+            String deny =
+                    "{\"Statement\":{\"Effect\":\"Deny\",\"Action\":\"iam:*AccessKey*\",\"Resource\":\"%s\"}}"
+                            .formatted(second.users().getFirst().arn());
+            for (String name : List.of("api-team-admin", "api-team-plain")) {
+                var _ = root.call(USERS.put(), new PolicyApi.Inline(name, "deny", deny));
+            }
+            Awaitility.await()
+                    .atMost(PROPAGATION_TIMEOUT)
+                    .untilAsserted(() ->
+                            assertStatus(403, () -> plain.call(UserApi.LIST_OWN_KEYS, None.VALUE)));
+            assertStatus(403, () -> plain.call(UserApi.CREATE_OWN_KEY, None.VALUE));
+            assertStatus(
+                    403, () -> admin.call(UserApi.DELETE_KEY, new UserApi.KeyId("api-team-plain")));
+            assertThat(admin.call(UserApi.GET, new UserApi.Name("api-team-plain")).keys()).isNull();
+            assertThat(admin.call(UserApi.LIST_OWN_KEYS, None.VALUE).keys()).hasSize(1);
+        }
+    }
+
+    private static PolicyApi.AccessResult check(AdminClient root, String action) throws Exception {
+        return root.call(
+                PolicyApi.CHECK,
+                new PolicyApi.AccessQuery("api-reader", action, "api-photos", "k"));
+    }
+
+    /** Creates a user whose access key is its name, and waits until the console accepts it. */
+    private AdminClient user(AdminClient root, String name, String policy) throws Exception {
+        var _ = root.call(UserApi.CREATE, new UserApi.NewUser(name, null));
+        var _ = root.call(USERS.attach(), new PolicyApi.Binding(name, policy));
+        var _ = root.call(UserApi.CREATE_KEY, new UserApi.NewKey(name, name, SECRET));
+        AdminClient client = connect(name, SECRET);
+        Awaitility.await()
+                .atMost(PROPAGATION_TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> client.call(UserApi.LIST_OWN_KEYS, None.VALUE) != null);
+        return client;
+    }
+
+    private AdminClient root() throws InterruptedException {
+        return connect(
+                cluster.roles().credentials().accessKey(), cluster.roles().credentials().secret());
+    }
+
+    private AdminClient connect(String accessKey, String secret) throws InterruptedException {
+        return HttpAdminClient.connect(
+                URI.create("http://127.0.0.1:" + cluster.roles().ports().console()),
+                () ->
+                        new RequestSigner(
+                                accessKey, secret, null, "us-east-1", HttpAdminClient.SERVICE));
+    }
+
+    private static void assertStatus(int status, ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        AdminException.class, e -> assertThat(e.status()).isEqualTo(status));
+    }
+}
