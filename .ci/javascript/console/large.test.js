@@ -1,0 +1,102 @@
+// A 1 GiB upload, and the time to the first page of a large bucket. CYX_LONG=1 raises that bucket to a million keys.
+// `bench fill` creates them if CYX_CLI names the launcher, and CYX_DATA the data directory of a development cluster.
+// Otherwise they are uploaded, which takes about ten times as long.
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { createHash, randomBytes } from 'node:crypto';
+import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { promisify } from 'node:util';
+import { as, createBucket, root, s3 } from './harness.js';
+
+const { env } = process;
+const MANY_KEYS = env.CYX_LONG === '1' ? 1_000_000 : 3000;
+const UPLOAD_TIMEOUT_MS = 600_000;
+const WARM_UP_ROUNDS = 5;
+const ROUNDS = 21;
+
+const keyOf = (i) => `object-${String(i).padStart(9, '0')}`;
+const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
+
+async function bucketOf(count) {
+  const Bucket = await createBucket('keys');
+  const copies = count - 1;
+  await s3.putObject({ Bucket, Key: 'object', Body: 'x' });
+  if (env.CYX_DATA && env.CYX_CLI) {
+    await promisify(execFile)(env.CYX_CLI,
+      ['bench', 'fill', '--data', env.CYX_DATA, '--bucket', Bucket, '--source', 'object', '--copies', String(copies)]);
+  } else {
+    let next = 0;
+    await Promise.all(Array.from({ length: 48 }, async () => {
+      while (next < copies) await s3.putObject({ Bucket, Key: keyOf(next++), Body: 'x' });
+    }));
+  }
+  assert.equal(await (await s3.getObject({ Bucket, Key: keyOf(copies - 1) })).Body.transformToString(), 'x');
+  return Bucket;
+}
+
+// Runs in the page, and returns the milliseconds from the navigation until 100 rows are laid out.
+async function timeFirstPage(bucket) {
+  const startMs = performance.now();
+  await new Promise((resolve, reject) => {
+    new MutationObserver((_, observer) => {
+      if (document.querySelector('main > [aria-busy]')) return;
+      observer.disconnect();
+      const complete = document.querySelector('h1').textContent === bucket && document.querySelectorAll('tbody tr').length === 100;
+      if (complete) resolve(document.body.offsetHeight);
+      else reject(new Error(document.body.innerText));
+    }).observe(document.querySelector('main'), { subtree: true, childList: true, attributes: true });
+    location.hash = `#/objects?bucket=${bucket}`;
+  });
+  return performance.now() - startMs;
+}
+
+test(`the first page of ${MANY_KEYS} keys loads within twice the time for 100`, async (t) => {
+  const buckets = [await bucketOf(100), await bucketOf(MANY_KEYS)];
+  await as(root, async (tab) => {
+    await tab.open('objects', { bucket: buckets[1] });
+    const requests = [];
+    tab.page.on('request', (request) => request.url().includes(buckets[1]) && requests.push(new URL(request.url()).searchParams));
+    const times = [[], []];
+    for (let round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
+      for (const [i, bucket] of buckets.entries()) {
+        const tookMs = await tab.page.evaluate(timeFirstPage, bucket);
+        if (round >= 0) times[i].push(tookMs);
+      }
+    }
+    assert.deepEqual(requests.map((query) => query.get('max-keys')), Array(WARM_UP_ROUNDS + ROUNDS).fill('100'));
+    const [fewMs, manyMs] = times.map(median);
+    const result = `medians: ${fewMs.toFixed(1)} ms for 100 keys, ${manyMs.toFixed(1)} ms for ${MANY_KEYS}`;
+    t.diagnostic(result);
+    assert.ok(manyMs <= 2 * fewMs, result);
+  });
+});
+
+test('uploads 1 GiB', async (t) => {
+  const at = { Bucket: await createBucket('large'), Key: 'large.bin' };
+  const directory = mkdtempSync(join(tmpdir(), 'cyxcloud-large-'));
+  t.after(async () => {
+    rmSync(directory, { recursive: true });
+    await s3.deleteObject(at);
+  });
+  const sent = createHash('sha256');
+  const block = randomBytes(1 << 20);
+  for (let i = 0; i < 1024; i++) {
+    block.writeUInt32BE(i); // Blocks differ, so that a misplaced part changes the hash.
+    sent.update(block);
+    appendFileSync(join(directory, at.Key), block);
+  }
+  await as(root, async (tab) => {
+    await tab.open('objects', { bucket: at.Bucket });
+    await (await tab.page.$('input[multiple]')).uploadFile(join(directory, at.Key));
+    await tab.page.waitForFunction(() => document.querySelector('#uploads li progress')?.value > 0);
+    await tab.screenshot('objects-progress');
+    await tab.page.waitForSelector('#uploads li:not([data-state="running"])', { timeout: UPLOAD_TIMEOUT_MS });
+    await tab.see('Uploaded 1 of 1 file');
+  });
+  const received = createHash('sha256');
+  for await (const piece of (await s3.getObject(at)).Body) received.update(piece);
+  assert.equal(received.digest('hex'), sent.digest('hex'));
+});
