@@ -31,7 +31,7 @@ const limited = await createUser('objects', [
 const put = (Key, Body, more) => s3.putObject({ Bucket, Key, Body, ...more });
 const keys = async (Prefix) => ((await s3.listObjectsV2({ Bucket, Prefix, EncodingType: 'url' })).Contents ?? [])
   .map((object) => decodeURIComponent(object.Key.replaceAll('+', ' ')).slice(Prefix.length));
-const names = (tab) => tab.page.$$eval('tbody .key', (links) => links.map((link) => link.textContent));
+const names = (tab) => tab.page.$$eval('tbody .object-key', (links) => links.map((link) => link.textContent));
 const pick = async (tab, path, control = 'input[multiple]') => (await tab.page.$(control)).uploadFile(path);
 
 async function download(tab, control, name) {
@@ -209,7 +209,7 @@ const TASKS = {
     await tab.click('../');
     await tab.see('bell\\u0007');
     assert.equal(await tab.page.$('#markup'), null);
-    const links = await tab.page.$$eval('tbody .key', (all) => all.map((link) => link.hash));
+    const links = await tab.page.$$eval('tbody .object-key', (all) => all.map((link) => link.hash));
     assert.equal(links.length, HOSTILE.length);
     for (const [i, name] of [...HOSTILE].sort().entries()) {
       await tab.page.evaluate((hash) => (location.hash = hash), links[i]);

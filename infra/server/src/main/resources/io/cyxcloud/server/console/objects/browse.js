@@ -133,7 +133,7 @@ function keyList(bucket, prefix, signal) {
   const columns = [
     {title: everything, cell: row => row.box},
     {title: 'Name', cell: row => el('a', {
-      class: row.isDirectory ? 'key directory' : 'key',
+      class: row.isDirectory ? 'object-key directory' : 'object-key',
       href: row.isDirectory ? href('objects', {bucket, prefix: row.key}) : href('object', {bucket, key: row.key}),
     }, row.name)},
     {title: 'Size', right: true, cell: row => !row.isDirectory && bytes(row.sizeBytes)},

@@ -16,7 +16,7 @@ export const downloadLink = (target, attributes = {}) =>
 
 export function crumbs(bucket, key) {
   const parts = key.split('/').slice(0, -1);
-  const link = (prefix, name) => el('a', {class: 'key', href: href('objects', {bucket, prefix})}, name);
+  const link = (prefix, name) => el('a', {class: 'object-key', href: href('objects', {bucket, prefix})}, name);
   return el('nav', {class: 'crumbs', 'aria-label': 'Breadcrumbs'}, el('a', {href: href('buckets')}, 'Buckets'), ' / ', link('', bucket),
     parts.map((part, i) => [' / ', link(parts.slice(0, i + 1).join('/') + '/', part.trim() ? visible(part) : `"${part}"`)]));
 }

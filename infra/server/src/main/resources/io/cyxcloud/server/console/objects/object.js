@@ -52,7 +52,7 @@ function detailsCard(key, head) {
   const sizeBytes = Number(head.get('content-length'));
   const optional = (label, name) => head.has(name) && [label, head.get(name)];
   return card('Details', pairs([
-    ['Key', el('span', {class: 'key'}, visible(key))],
+    ['Key', el('span', {class: 'object-key'}, visible(key))],
     ['Size', bytes(sizeBytes) + (sizeBytes < 1024 ? '' : ` (${number(sizeBytes)} bytes)`)],
     ['Modified', time(Date.parse(head.get('last-modified')))],
     ['Class', head.get('x-amz-storage-class') ?? 'STANDARD'],

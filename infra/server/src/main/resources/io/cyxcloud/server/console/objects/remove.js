@@ -14,7 +14,7 @@ function ask(keys, prefixes) {
   return confirm({
     title: `Delete ${subjects.filter(Boolean).join(' and ')}?`, action: 'Delete', typed: prefixes.length ? 'delete' : undefined,
     text: [
-      el('ul', {}, names.slice(0, NAMES_MAX).map(name => el('li', {class: 'key'}, visible(name))),
+      el('ul', {}, names.slice(0, NAMES_MAX).map(name => el('li', {class: 'object-key'}, visible(name))),
         names.length > NAMES_MAX && el('li', {}, `and ${names.length - NAMES_MAX} more`)),
       el('p', {}, 'A versioned bucket keeps the old versions. Otherwise, objects can be restored only within the history window.'),
     ],
@@ -47,7 +47,7 @@ export async function remove(bucket, keys, prefixes = []) {
     status.textContent = counts() + (failure ? ` The deletion stopped early. ${explain(failure)}` : '');
     progress.replaceChildren(el('div', {}, failed > ERRORS_MAX && el('p', {}, `The first ${number(ERRORS_MAX)} errors:`),
       failed > 0 && table('Errors', [
-        {title: 'Key', cell: error => el('span', {class: 'key'}, visible(error.key))},
+        {title: 'Key', cell: error => el('span', {class: 'object-key'}, visible(error.key))},
         {title: 'Error', cell: error => error.message},
       ], errors)));
   } else {

@@ -36,7 +36,7 @@ function createRow(upload) {
     canceled: () => ['Not uploaded'],
   }[upload.state]();
   return el('li', {'data-state': upload.state},
-    el('div', {}, el('span', {class: 'key', title: visible(`${upload.bucket}/${upload.key}`)}, name),
+    el('div', {}, el('span', {class: 'object-key', title: visible(`${upload.bucket}/${upload.key}`)}, name),
       el('small', {}, ' ' + bytes(upload.file.size)), el('div', {class: 'status'}, status)), buttons);
 }
 
@@ -68,6 +68,7 @@ function render() {
   if (summary.textContent !== title) summary.textContent = title;
   Object.assign(bar, {max: sizeBytes || 1, value: sentBytes, hidden: !isBusy()});
   detail.textContent = `${bytes(sentBytes)} of ${bytes(sizeBytes)}.` + (count > ROWS_MAX ? ` The list shows ${ROWS_MAX} files.` : '');
+  detail.hidden = !sizeBytes && count <= ROWS_MAX;
   controls.forEach(([control, applies]) => (control.hidden = !applies()));
   if (!tray.isConnected) document.body.append(tray);
 }

@@ -7,6 +7,7 @@ import {downloadLink} from './names.js';
 import {ifAllowed, note} from './properties.js';
 
 const PAGE_VERSIONS = 20;
+const ID_CHARS = 12;
 
 async function deleteVersion({bucket, key}, {id, deleteMarker, modifiedMs}) {
   const subject = `${deleteMarker ? 'delete marker' : 'version'} of ${time(modifiedMs)}`;
@@ -21,7 +22,7 @@ export function versionsCard({bucket, key, version}) {
   const columns = [
     {title: 'Modified', cell: row => (row.deleteMarker ? time(row.modifiedMs)
       : el('a', {href: href('object', {bucket, key, version: row.id}), 'aria-current': row.id === version && 'true'}, time(row.modifiedMs)))},
-    {title: 'Version', cell: row => [el('span', {class: 'mono'}, row.id), row.latest && ' (current)']},
+    {title: 'Version', cell: row => [el('span', {class: 'mono', title: row.id}, row.id.length > ID_CHARS ? '…' + row.id.slice(-ID_CHARS) : row.id), row.latest && ' (current)']},
     {title: 'Size', right: true, cell: row => (row.deleteMarker ? 'delete marker' : bytes(row.sizeBytes))},
     {title: 'Actions', unseen: true, cell: row => actions(
       !row.deleteMarker && downloadLink({bucket, key, version: row.id}, {'aria-label': 'Download version ' + row.id}),
