@@ -52,5 +52,5 @@ function layout(body, load) {
 
 export function layoutCard(target, signal) {
   const load = async position => (await get('objects/layout', {...target, ...position}, signal)).body;
-  return card('Shard locations', lazy(async () => layout(await load(), load)));
+  return card('Shard locations', lazy(async () => layout(await load({stream: 0, chunk: 0}), load)));
 }
