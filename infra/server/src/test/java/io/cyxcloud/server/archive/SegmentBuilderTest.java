@@ -28,6 +28,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
@@ -80,30 +81,39 @@ class SegmentBuilderTest {
             var exact = new ExactVersion(0, version.id());
             var packed = new Packed(pack, i, i * SIZE_BYTES, SIZE_BYTES, dataKey, 1, shape);
             CommandId commit = new CommandId(id());
+            var request =
+                    new RequestOrigin(
+                            "photos",
+                            "arn:aws:iam::123456789012:user/alice",
+                            "192.0.2.1",
+                            bytes(8).toHex());
+            var packing = RequestOrigin.system("packing", "photos");
 
             add(
                     Topics.OBJECT_COMMANDS,
                     hash,
                     new CommitObject(
-                            commit,
-                            bucket,
-                            key,
-                            version,
-                            new WriteCondition.Always(),
-                            WriteMethod.PUT,
-                            0));
+                                    commit,
+                                    bucket,
+                                    key,
+                                    version,
+                                    new WriteCondition.Always(),
+                                    WriteMethod.PUT,
+                                    0)
+                            .withOrigin(request));
             add(
                     Topics.OBJECT_EVENTS,
                     hash,
-                    new ObjectCommitted(commit, bucket, key, version, null));
+                    new ObjectCommitted(commit, bucket, key, version, null).withOrigin(request));
             add(
                     Topics.OBJECT_COMMANDS,
                     hash,
-                    new RelocateData(new CommandId(id()), bucket, key, exact, null, packed));
+                    new RelocateData(
+                            new CommandId(id()), bucket, key, exact, null, packed, null, packing));
             add(
                     Topics.OBJECT_EVENTS,
                     hash,
-                    new DataRelocated(bucket, key, version.id(), 0, false, packed));
+                    new DataRelocated(bucket, key, version.id(), 0, false, packed, packing));
             add(
                     Topics.STREAM_EVENTS,
                     RecordKeys.ofStream(pack),
