@@ -28,6 +28,7 @@ export const SECTIONS = [
       {path: 'group', module: 'identity/groups.js', name: 'group', needs: 'listGroups'},
       {path: 'policies', module: 'identity/policies.js', name: 'policies', tab: 'Policies', needs: 'listPolicies'},
       {path: 'keys', module: 'identity/keys.js', name: 'ownKeys', tab: 'My access keys', needs: 'listOwnKeys'},
+      {path: 'encryption', module: 'cluster/keys.js', name: 'encryption', tab: 'Encryption keys', needs: 'listEncryptionKeys'},
     ],
   },
   {
