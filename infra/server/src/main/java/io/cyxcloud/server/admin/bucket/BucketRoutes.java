@@ -1,14 +1,136 @@
 package io.cyxcloud.server.admin.bucket;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
+import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.query.BucketReply.BucketRejected;
+import io.cyxcloud.events.query.StoredSize;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.Quota;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.client.QuotaDocument;
+import io.cyxcloud.s3.identity.UserCredentials;
+import io.cyxcloud.s3.policy.core.PolicyRequest;
 import io.cyxcloud.server.admin.api.AdminCluster;
+import io.cyxcloud.server.admin.api.AdminException;
+import io.cyxcloud.server.admin.api.Caller;
 import io.cyxcloud.server.admin.api.Route;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
 
 /** Implements the endpoints for bucket usage, quotas and object layouts. */
 public final class BucketRoutes {
     private BucketRoutes() {}
 
     public static List<Route<?, ?>> of(AdminCluster cluster) {
-        return List.of();
+        return List.of(
+                Route.of(
+                        BucketApi.USAGE,
+                        (caller, request) -> usage(cluster, caller, request.names())),
+                new Route<>(
+                        BucketApi.SET_QUOTA,
+                        request -> PolicyRequest.arn(request.bucket()),
+                        (_, request) -> setQuota(cluster, request)),
+                new Route<>(
+                        BucketApi.LAYOUT,
+                        request -> PolicyRequest.arn(request.bucket()) + "/" + request.key(),
+                        (_, request) -> layout(cluster.metadata(), request)));
+    }
+
+    /** Returns a bucket's current row, or throws {@link AdminException}. */
+    public static BucketRow require(Metadata metadata, String name) {
+        return metadata.bucket(name).orElseThrow(() -> missing(name));
+    }
+
+    private static AdminException missing(String name) {
+        return AdminException.notFound("there is no bucket " + name);
+    }
+
+    private static BucketApi.UsageList usage(
+            AdminCluster cluster, Caller caller, List<String> names)
+            throws IOException, InterruptedException {
+        if (names.size() > BucketApi.NAMES_MAX) {
+            throw AdminException.invalid(
+                    "names: give at most " + BucketApi.NAMES_MAX + " per request");
+        }
+        List<BucketApi.Usage> found = new ArrayList<>();
+        for (String name : names) {
+            BucketRow row = cluster.metadata().bucket(name).orElse(null);
+            if (row != null && S3Permissions.of(cluster, caller, row).mayList("")) {
+                found.add(usage(cluster, row));
+            }
+        }
+        return new BucketApi.UsageList(found);
+    }
+
+    private static BucketApi.Usage usage(AdminCluster cluster, BucketRow row)
+            throws IOException, InterruptedException {
+        Quota quota = QuotaDocument.read(cluster.metadata(), row.name());
+        StoredSize size = cluster.metadata().size(List.of(row.bucket()));
+        // Only a console follows the users. It opens them when it starts.
+        String owner =
+                cluster.isServing()
+                        ? cluster.shared(
+                                        UserCredentials.class,
+                                        () -> {
+                                            throw new IllegalStateException(
+                                                    "the console has not opened the users");
+                                        })
+                                .owner(row.owner())
+                                .displayName()
+                        : row.owner();
+        return new BucketApi.Usage(
+                row.name(),
+                owner,
+                size.sizeBytes(),
+                size.objectCount(),
+                quota.sizeBytesMax(),
+                quota.objectCountMax());
+    }
+
+    private static BucketApi.Usage setQuota(AdminCluster cluster, BucketApi.QuotaRequest request)
+            throws IOException, InterruptedException {
+        Metadata metadata = cluster.metadata();
+        BucketRow row = require(metadata, request.bucket());
+        Quota before = QuotaDocument.read(metadata, row.name());
+        Quota quota =
+                new Quota(
+                        Objects.requireNonNullElse(request.sizeBytes(), before.sizeBytesMax()),
+                        Objects.requireNonNullElse(request.objects(), before.objectCountMax()),
+                        before.bucketCountMax());
+        if (!quota.equals(before)
+                && metadata.execute(
+                                new ConfigureBucket(
+                                        new CommandId(UUID.randomUUID()),
+                                        row.name(),
+                                        BucketSetting.QUOTA,
+                                        quota.equals(Quota.NONE) ? null : QuotaDocument.of(quota),
+                                        System.currentTimeMillis(),
+                                        row.bucket()))
+                        instanceof BucketRejected rejected) {
+            throw AdminException.conflict(
+                    "cannot set the quota of %s: %s".formatted(row.name(), rejected.detail()));
+        }
+        return usage(cluster, row);
+    }
+
+    private static JsonNode layout(Metadata metadata, BucketApi.LayoutRequest request) {
+        if (request.stream() < 0 || request.chunk() < 0) {
+            throw AdminException.invalid("stream and chunk must not be negative");
+        }
+        String version = request.version();
+        return new ObjectLayouts(metadata)
+                .object(
+                        request.bucket(),
+                        request.key(),
+                        version == null ? null : VersionName.parse(version),
+                        request.stream(),
+                        request.chunk())
+                .orElseThrow(() -> missing(request.bucket()));
     }
 }

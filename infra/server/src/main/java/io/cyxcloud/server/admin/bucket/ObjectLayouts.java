@@ -1,4 +1,4 @@
-package io.cyxcloud.server.console;
+package io.cyxcloud.server.admin.bucket;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -9,12 +9,7 @@ import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectVersion;
-import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.query.ListedVersion;
-import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
-import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
-import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.events.query.VersionPage;
 import io.cyxcloud.events.query.VersionsQuery;
 import io.cyxcloud.events.state.BucketRow;
@@ -24,16 +19,13 @@ import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.api.Metadata;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renders buckets, objects, versions and shard locations as JSON. Reads are linearizable and
- * bounded by a page size. Blocking; thread-safe.
+ * Renders an object, its versions and shard locations as JSON. Reads are linearizable and bounded
+ * by a page size. Blocking; thread-safe.
  */
-final class ObjectBrowser {
-    static final int BUCKETS_MAX = 1_000;
-    static final int KEYS_MAX = 200;
+final class ObjectLayouts {
     static final int VERSIONS_MAX = 100;
     static final int CHUNKS_MAX = 64;
 
@@ -41,68 +33,8 @@ final class ObjectBrowser {
 
     private final Metadata metadata;
 
-    ObjectBrowser(Metadata metadata) {
+    ObjectLayouts(Metadata metadata) {
         this.metadata = metadata;
-    }
-
-    /**
-     * Returns one page of the buckets whose names start with {@code prefix} and follow {@code
-     * after}.
-     */
-    ObjectNode buckets(String prefix, String after) {
-        BucketsResponse page = metadata.buckets(new FindBuckets(prefix, after, null, BUCKETS_MAX));
-        ObjectNode json = JSON.objectNode();
-        json.put("truncated", page.truncated())
-                .put("next", page.truncated() ? page.rows().getLast().name() : "");
-        ArrayNode buckets = json.putArray("buckets");
-        page.rows().forEach(row -> buckets.add(bucket(row)));
-        return json;
-    }
-
-    static ObjectNode bucket(BucketRow row) {
-        return JSON.objectNode()
-                .put("name", row.name())
-                .put("id", row.bucket().value().toString())
-                .put("owner", row.owner())
-                .put("createdMs", row.createdMs())
-                .put("state", row.state().getClass().getSimpleName().replace("Bucket", ""))
-                .put("versioning", row.rules().versioning().name())
-                .put("objectLock", row.rules().objectLock());
-    }
-
-    /** Returns the id under which a bucket appears in events. */
-    Optional<String> bucketId(String name) {
-        return metadata.bucket(name).map(row -> row.bucket().value().toString());
-    }
-
-    /**
-     * Returns a page of keys and common prefixes, or empty if the bucket does not exist.
-     *
-     * @param asOf point in time in Unix ms; empty for the current state
-     */
-    Optional<ObjectNode> objects(String bucket, String prefix, String after, OptionalLong asOf) {
-        return metadata.bucket(bucket)
-                .map(row -> {
-                    ListQuery query = new ListQuery(row.bucket(), prefix, "/", after, KEYS_MAX);
-                    ObjectPage page =
-                            asOf.isPresent()
-                                    ? metadata.listAsOf(query, asOf.getAsLong())
-                                    : metadata.list(query);
-                    ObjectNode json = JSON.objectNode();
-                    json.put("truncated", page.truncated()).put("next", page.nextStartAfter());
-                    ArrayNode prefixes = json.putArray("prefixes");
-                    page.commonPrefixes().forEach(prefixes::add);
-                    ArrayNode objects = json.putArray("objects");
-                    for (ListedObject one : page.entries()) {
-                        objects.addObject()
-                                .put("key", one.key())
-                                .put("sizeBytes", one.sizeBytes())
-                                .put("etag", one.etag())
-                                .put("modifiedMs", one.modifiedMs())
-                                .put("storageClass", one.storageClass());
-                    }
-                    return json;
-                });
     }
 
     /**
@@ -121,20 +53,6 @@ final class ObjectBrowser {
                     }
                     return object(row, key, found, versions, streamIndex, chunk)
                             .put("versionsTruncated", truncated);
-                });
-    }
-
-    /**
-     * Returns the version that was current at a point in time, with its present shard locations.
-     *
-     * @param timeMs Unix ms
-     */
-    Optional<ObjectNode> objectAsOf(
-            String bucket, String key, long timeMs, int streamIndex, int chunk) {
-        return metadata.bucket(bucket)
-                .map(row -> {
-                    ObjectRow found = metadata.findAsOf(row.bucket(), key, timeMs).row();
-                    return object(row, key, found, JSON.arrayNode(), streamIndex, chunk);
                 });
     }
 

@@ -1,4 +1,4 @@
-package io.cyxcloud.server.console;
+package io.cyxcloud.server.admin.bucket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,7 +30,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Tests objects with more versions and parts than the console shows on one page. */
-class ObjectBrowserTest {
+class ObjectLayoutsTest {
     private static final UUID ID = new UUID(1, 1);
 
     @Test
@@ -119,6 +119,6 @@ class ObjectBrowserTest {
                                 Metadata.class.getClassLoader(),
                                 new Class<?>[] {Metadata.class},
                                 fake);
-        return new ObjectBrowser(metadata).object("b", "k", null, 0, 0).orElseThrow();
+        return new ObjectLayouts(metadata).object("b", "k", null, 0, 0).orElseThrow();
     }
 }
