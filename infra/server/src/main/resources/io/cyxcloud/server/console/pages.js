@@ -17,7 +17,7 @@ export const SECTIONS = [
   },
   {
     title: 'History', key: 'h', pages: [
-      // history
+      {path: 'history', module: 'history/history.js', name: 'history', tab: 'History', needs: 'getHistoryWindow'},
     ],
   },
   {

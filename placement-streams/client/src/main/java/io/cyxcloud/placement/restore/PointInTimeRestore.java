@@ -76,6 +76,15 @@ public final class PointInTimeRestore {
      */
     public record Step(KeyChange change, Outcome outcome, String detail) {}
 
+    /** Limits a restore to some of the changes. Called concurrently. */
+    public interface Guard {
+        /** Returns whether a key is restored at all. */
+        boolean includes(String key);
+
+        /** Returns whether a key may be set to a past state, or deleted if that has no row. */
+        boolean allows(String key, FoundVersion past);
+    }
+
     /** Receives the results in key order. */
     public interface Progress {
         void step(Step step);
@@ -90,6 +99,7 @@ public final class PointInTimeRestore {
     private final long timeMs;
     private final long untilMs;
     private final Supplier<UUID> ids;
+    private @Nullable Guard guard;
     private RequestOrigin origin;
 
     /**
@@ -125,6 +135,12 @@ public final class PointInTimeRestore {
     /** Attributes the changes to a request. Call it before {@link #run}. */
     public PointInTimeRestore requestedBy(RequestOrigin request) {
         origin = request;
+        return this;
+    }
+
+    /** Reports the changes that a guard does not allow as impossible, and returns this. */
+    public PointInTimeRestore guardedBy(Guard limits) {
+        guard = limits;
         return this;
     }
 
@@ -178,11 +194,15 @@ public final class PointInTimeRestore {
 
     /** Undoes one change. Returns null if the key turns out to be unchanged. */
     private @Nullable Step undo(KeyChange change, boolean dryRun) {
+        if (guard != null && !guard.includes(change.key())) {
+            return null;
+        }
         return switch (change) {
             case KeyChange.Deleted(ListedObject then) ->
                     restore(change, findPast(then.key()), new IfAbsent(), dryRun);
             case KeyChange.Overwritten(ListedObject then, ListedObject now) -> {
-                ObjectRow pastRow = findPast(then.key());
+                FoundVersion past = findPast(then.key());
+                ObjectRow pastRow = past.row();
                 ObjectRow currentRow = metadata.find(bucket, now.key(), null).row();
                 if (pastRow != null
                         && currentRow != null
@@ -190,7 +210,7 @@ public final class PointInTimeRestore {
                     yield null;
                 }
                 yield isAsListed(currentRow, now)
-                        ? restore(change, pastRow, new IfEtag(now.etag()), dryRun)
+                        ? restore(change, past, new IfEtag(now.etag()), dryRun)
                         : concurrentlyModified(change);
             }
             case KeyChange.Added(ListedObject now) -> delete(change, now, dryRun);
@@ -206,6 +226,9 @@ public final class PointInTimeRestore {
         if (then.row() != null) {
             return new Step(
                     change, Outcome.IMPOSSIBLE, "it existed at that time but was not listed");
+        }
+        if (guard != null && !guard.allows(now.key(), then)) {
+            return denied(change);
         }
         if (then.erasedMs() > 0) {
             return new Step(
@@ -240,18 +263,23 @@ public final class PointInTimeRestore {
         return new Step(change, Outcome.OVERTAKEN, "it was modified concurrently");
     }
 
-    private @Nullable ObjectRow findPast(String key) {
-        return metadata.findAsOf(bucket, key, timeMs).row();
+    private static Step denied(KeyChange change) {
+        return new Step(change, Outcome.IMPOSSIBLE, "your policies do not allow it");
+    }
+
+    private FoundVersion findPast(String key) {
+        return metadata.findAsOf(bucket, key, timeMs);
     }
 
     private Step restore(
-            KeyChange change,
-            @Nullable ObjectRow pastRow,
-            WriteCondition condition,
-            boolean dryRun) {
+            KeyChange change, FoundVersion past, WriteCondition condition, boolean dryRun) {
+        ObjectRow pastRow = past.row();
         if (pastRow == null) {
             return new Step(
                     change, Outcome.IMPOSSIBLE, "its earlier version is not in the history");
+        }
+        if (guard != null && !guard.allows(change.key(), past)) {
+            return denied(change);
         }
         if (dryRun) {
             return new Step(change, Outcome.PLANNED, "");
