@@ -36,6 +36,7 @@ final class OidcIssuer {
     private final String url;
     private final List<String> audiences;
     private final Get http = new Get();
+    private JsonNode metadata = Json.MAPPER.missingNode(); // guarded by this
     private @Nullable JwtConsumer consumer; // guarded by this
     private long retryAtNs = System.nanoTime(); // guarded by this
 
@@ -84,6 +85,17 @@ final class OidcIssuer {
         return current;
     }
 
+    /** Returns a URL from the discovery document, such as {@code token_endpoint}. */
+    synchronized String endpoint(String name) throws IOException {
+        var _ = consumer();
+        String endpoint = metadata.path(name).asText();
+        if (!WebIdentities.isSecure(endpoint)) {
+            throw new IOException(
+                    "the discovery document of %s has no secure %s".formatted(url, name));
+        }
+        return endpoint;
+    }
+
     private String jwksUri() throws IOException {
         String base = url.endsWith("/") ? url.substring(0, url.length() - 1) : url;
         JsonNode found = Json.MAPPER.readTree(http.get(base + DISCOVERY).getBody());
@@ -96,6 +108,7 @@ final class OidcIssuer {
                             + url
                             + " and a secure jwks_uri");
         }
+        metadata = found;
         return keys;
     }
 

@@ -89,7 +89,7 @@ public final class WebIdentities {
         }
     }
 
-    private static IamException rejection(InvalidJwtException e) {
+    static IamException rejection(InvalidJwtException e) {
         if (e.hasExpired()) {
             return IamError.EXPIRED_IDENTITY_TOKEN.failure("Token expired");
         }

@@ -83,6 +83,18 @@ public final class UserCredentials implements Credentials {
             }
         }
         AccessKeys read = users;
+        if (session.federated()) {
+            if (read == null) {
+                throw S3Error.SERVICE_UNAVAILABLE.failure(
+                        "The policies have not been read yet. Please try again.");
+            }
+            return Credential.role(
+                    accessKey,
+                    known.secret(),
+                    known.ownerId(),
+                    session,
+                    read.federated(known.policyNames()));
+        }
         IdentityPolicies policies =
                 (read == null
                                 ? Optional.<IdentityPolicies>empty()

@@ -1,12 +1,14 @@
 package io.cyxcloud.cli.log;
 
-import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.topic.ArchivedTopics;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.server.admin.HttpAdminClient;
+import io.cyxcloud.server.admin.events.EventApi;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.LogHistory;
@@ -15,6 +17,7 @@ import io.cyxcloud.server.json.EventJson;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -60,7 +63,7 @@ public final class EventsCommand implements Callable<Integer> {
                     "Read only the records that are still in Kafka. Needs no metadata instance.")
     private boolean noArchive;
 
-    @Mixin private BrokerOptions broker = new BrokerOptions();
+    @Mixin private AdminOptions admin = new AdminOptions();
 
     private final PrintStream out =
             new PrintStream(
@@ -69,9 +72,13 @@ public final class EventsCommand implements Callable<Integer> {
                     StandardCharsets.UTF_8);
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws IOException, InterruptedException {
         List<Topic<?>> selected = selected();
-        CyxConfig config = broker.awaitCluster("events");
+        if (admin.remote().isPresent()) {
+            remote(selected.stream().map(Topic::baseName).toList());
+            return 0;
+        }
+        CyxConfig config = admin.cluster().awaitCluster("events");
         EventTail.From start =
                 from != null ? from : follow ? EventTail.From.NOW : EventTail.From.BEGINNING;
         try (LogHistory history = new LogHistory(config)) {
@@ -85,6 +92,36 @@ public final class EventsCommand implements Callable<Integer> {
             out.flush();
         }
         return 0;
+    }
+
+    /** Prints events in time order. The API redacts them as the archive does. */
+    private void remote(List<String> names) throws IOException, InterruptedException {
+        if (noArchive || (from != null && follow != (from == EventTail.From.NOW))) {
+            throw new OperatorException(
+                    "with an endpoint, events prints either all past events or, with --follow, new ones. For --no-archive and other uses of --from, select the cluster with --data or --config");
+        }
+        try (HttpAdminClient client = (HttpAdminClient) admin.open("events")) {
+            if (follow) {
+                client.follow(
+                        EventApi.FOLLOW,
+                        new EventApi.EventSubscription(names, null, null, null, null),
+                        line -> {
+                            print(line);
+                            return !out.checkError();
+                        });
+                return;
+            }
+            String cursor = null;
+            do {
+                EventApi.EventPage page =
+                        client.call(
+                                EventApi.SEARCH,
+                                new EventApi.EventQuery(
+                                        names, null, null, null, null, 0, null, true, cursor));
+                page.events().forEach(this::print);
+                cursor = page.cursor();
+            } while (!out.checkError() && cursor != null);
+        }
     }
 
     private List<Topic<?>> selected() {

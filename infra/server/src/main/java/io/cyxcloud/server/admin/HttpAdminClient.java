@@ -9,15 +9,21 @@ import io.cyxcloud.server.admin.api.AdminClient;
 import io.cyxcloud.server.admin.api.AdminException;
 import io.cyxcloud.server.admin.api.Documents;
 import io.cyxcloud.server.admin.api.Endpoint;
+import io.cyxcloud.server.admin.api.EventStream;
 import io.cyxcloud.server.error.OperatorException;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
@@ -109,6 +115,41 @@ public final class HttpAdminClient implements AdminClient {
     @Override
     public <Q extends Record, R> R call(Endpoint<Q, R> endpoint, Q request)
             throws IOException, InterruptedException {
+        HttpResponse<byte[]> response = send(http, signed(endpoint, request));
+        if (response.statusCode() != 200) {
+            throw new AdminException(response.statusCode(), error(response, response.body()));
+        }
+        return Documents.fromResponse(endpoint.response(), response.body());
+    }
+
+    /**
+     * Passes server-sent events to a sink, until it returns false or the server ends the stream.
+     */
+    public <Q extends Record> void follow(
+            Endpoint<Q, EventStream> endpoint, Q request, Predicate<String> sink)
+            throws IOException, InterruptedException {
+        HttpResponse<InputStream> response =
+                http.send(signed(endpoint, request), HttpResponse.BodyHandlers.ofInputStream());
+        try (BufferedReader lines =
+                new BufferedReader(
+                        new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
+            if (response.statusCode() != 200) {
+                throw new AdminException(
+                        response.statusCode(), error(response, response.body().readAllBytes()));
+            }
+
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (line.startsWith("data:")
+                        && !sink.test(line.substring("data:".length()).strip())) {
+                    return;
+                }
+            }
+        }
+        throw AdminException.unavailable("the console ended the stream; run the command again");
+    }
+
+    private <Q extends Record> HttpRequest signed(Endpoint<Q, ?> endpoint, Q request)
+            throws IOException {
         boolean reads = endpoint.method() == Endpoint.Method.GET;
         String query = reads ? Documents.toQuery(request) : "";
         byte[] body = reads ? new byte[0] : Json.MAPPER.writeValueAsBytes(request);
@@ -126,11 +167,7 @@ public final class HttpAdminClient implements AdminClient {
         signer.get()
                 .sign(head, Hashes.hex(Hashes.sha256().digest(body)), System.currentTimeMillis())
                 .forEach(builder::header);
-        HttpResponse<byte[]> response = send(http, builder.build());
-        if (response.statusCode() != 200) {
-            throw new AdminException(response.statusCode(), error(response));
-        }
-        return Documents.fromResponse(endpoint.response(), response.body());
+        return builder.build();
     }
 
     /** Returns the Host header that the JDK sends, which omits a default port. */
@@ -160,10 +197,10 @@ public final class HttpAdminClient implements AdminClient {
         }
     }
 
-    private static String error(HttpResponse<byte[]> response) {
+    private static String error(HttpResponse<?> response, byte[] body) {
         String unexplained = "%s returned HTTP %d".formatted(response.uri(), response.statusCode());
         try {
-            return Json.MAPPER.readTree(response.body()).path("error").asText(unexplained);
+            return Json.MAPPER.readTree(body).path("error").asText(unexplained);
         } catch (IOException e) {
             return unexplained;
         }

@@ -462,7 +462,22 @@ public record CyxConfig(
             @Doc(
                             "S3 endpoint in share links: a URL, or a port on the host that the browser uses; empty: the gateway's port")
                     @Default("")
-                    String publicEndpoint) {}
+                    String publicEndpoint,
+            @Doc("issuer URL for sign-in by OpenID Connect; empty: key pairs only") @Default("")
+                    String oidcIssuer,
+            @Doc("client id of the console at the issuer") @Default("") String oidcClientId,
+            @Doc("file with the client secret; empty: a public client") @Default("")
+                    String oidcClientSecretFile,
+            @Doc(
+                            "URL of the console in browsers; register it with /oidc/callback as the redirect URI")
+                    @Default("")
+                    String oidcConsoleUrl,
+            @Doc("scopes to request, separated by spaces") @Default("openid profile email")
+                    String oidcScopes,
+            @Doc("claim of the ID token that lists the user's groups") @Default("groups")
+                    String oidcGroupsClaim,
+            @Doc("policies of each group, as group=policy names separated by spaces") @Default("")
+                    Map<String, String> oidcPolicies) {}
 
     /** Settings of the PostgreSQL projection. */
     public record Projection(

@@ -4,6 +4,7 @@ import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.identity.IdentityFollower;
+import io.cyxcloud.s3.identity.SessionTokens;
 import io.cyxcloud.s3.identity.UserCredentials;
 import io.cyxcloud.s3.proxy.ReportedClients;
 import io.cyxcloud.s3.proxy.TrustedProxies;
@@ -16,6 +17,7 @@ import io.cyxcloud.server.console.http.Authenticator;
 import io.cyxcloud.server.console.http.ConsoleExtension;
 import io.cyxcloud.server.console.http.ConsoleServer;
 import io.cyxcloud.server.console.http.GatewayAccess;
+import io.cyxcloud.server.console.http.OidcRoutes;
 import io.cyxcloud.server.console.http.S3Proxy;
 import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
@@ -67,6 +69,10 @@ final class ConsoleRole {
                                     config.gateway().region(),
                                     new ReportedClients(root.secret()))));
             extensions.add(new RegistryRoutes());
+            if (!config.console().oidcIssuer().isEmpty()) {
+                extensions.add(
+                        parts.add(new OidcRoutes(config.console(), new SessionTokens(secrets))));
+            }
             parts.add(
                     ConsoleServer.start(
                             config.console().host(),

@@ -38,7 +38,8 @@ export const SECTIONS = [
   },
   {
     title: 'Events', key: 'e', pages: [
-      // events
+      {path: 'events', module: 'events/events.js', name: 'events', tab: 'Events', needs: 'searchEvents'},
+      {path: 'audit', module: 'events/events.js', name: 'audit', tab: 'Audit', needs: 'searchEvents'},
     ],
   },
 ];

@@ -109,6 +109,11 @@ public final class AccessKeys {
         return entities.ofRole(name, id);
     }
 
+    /** Returns the current policies of a federated session. */
+    public IdentityPolicies federated(List<String> policyNames) {
+        return entities.ofFederated(policyNames);
+    }
+
     /** Returns the path and tags of a user or role. */
     public EntityLabels labels(Entity entity) {
         return entities.labels(entity);

@@ -77,6 +77,16 @@ public final class IdentityPolicyStore {
         return combine(List.of(), names);
     }
 
+    /**
+     * Like {@link #ofPolicies}. Unlike a user, a federated principal needs an Allow to create a
+     * bucket.
+     */
+    public IdentityPolicies ofFederated(List<String> names) {
+        List<Statement> statements = new ArrayList<>(ofPolicies(names).statements());
+        denyOtherBucketCreation(statements).ifPresent(statements::add);
+        return new IdentityPolicies(statements, null);
+    }
+
     /** Collects an entity's inline, attached and group policies. */
     private IdentityPolicies of(EntityRow entity) {
         List<InlinePolicy> inline = new ArrayList<>(entity.inline());

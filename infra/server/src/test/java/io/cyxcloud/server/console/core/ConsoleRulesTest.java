@@ -11,6 +11,7 @@ import io.cyxcloud.events.state.BucketState.BucketActive;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.server.admin.events.EventFilter;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;

@@ -1,15 +1,11 @@
-package io.cyxcloud.server.console;
+package io.cyxcloud.server.admin.events;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.object.ObjectCommand;
-import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.SystemBucket;
-import io.cyxcloud.server.console.core.EventFilter;
-import io.cyxcloud.server.json.EventJson;
+import io.cyxcloud.server.admin.api.EventStream.Listener;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -28,14 +24,6 @@ public final class EventBroadcaster implements AutoCloseable {
     public static final int LISTENERS_MAX = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger(EventBroadcaster.class);
-
-    /** Receives events as JSON objects. Called on the feed's thread, so it must not block. */
-    public interface Listener {
-        void onEvent(String event);
-
-        /** Called when no more events will be delivered. */
-        void onEnd();
-    }
 
     private final KafkaAccess kafka;
     private final Map<Listener, EventFilter> listeners = new ConcurrentHashMap<>();
@@ -105,35 +93,25 @@ public final class EventBroadcaster implements AutoCloseable {
         }
     }
 
-    private static boolean isAboutSystemBucket(Object value) {
-        return switch (value) {
-            case ObjectEvent event -> event.bucket().equals(SystemBucket.ID);
-            case ObjectCommand.ForBucket command -> command.bucket().equals(SystemBucket.ID);
-            default -> false;
-        };
-    }
-
     private void dispatch(EventFeed.Entry entry) {
         String topic = entry.topic().baseName();
         if (listeners.values().stream().noneMatch(filter -> filter.includesTopic(topic))) {
             return;
         }
-        Object value;
-        try {
-            value = entry.value();
-        } catch (RuntimeException e) {
-            LOG.warn("{} {} cannot be read: {}", topic, entry.position(), e.toString());
-            return;
-        }
-        if (isAboutSystemBucket(value)) {
-            return;
-        }
-        JsonNode rendered = EventJson.render(value);
-        String line = EventJson.line(entry.topic(), entry.position(), entry.timestampMs(), value);
-        listeners.forEach((listener, filter) -> {
-            if (filter.includesTopic(topic) && filter.matches(rendered)) {
-                listener.onEvent(line);
-            }
-        });
+        PublicEvent.of(
+                        entry.topic(),
+                        entry.position(),
+                        entry.timestampMs(),
+                        entry::value,
+                        entry.isRedacted())
+                .ifPresent(event -> {
+                    JsonNode fields = event.fields();
+                    String line = event.line();
+                    listeners.forEach((listener, filter) -> {
+                        if (filter.includesTopic(topic) && filter.matches(fields)) {
+                            listener.onEvent(line);
+                        }
+                    });
+                });
     }
 }

@@ -1,9 +1,11 @@
-package io.cyxcloud.server.console.core;
+package io.cyxcloud.server.admin.events;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -12,8 +14,9 @@ import java.util.stream.Collectors;
  * @param topics topic names; empty selects all except the high-volume topics
  * @param terms search terms, such as a node id, which must all match. Each term is a set of
  *     alternatives, one of which must equal a value in the event.
+ * @param text must be part of a value, in any case; empty matches every event
  */
-public record EventFilter(Set<String> topics, Set<Set<String>> terms) {
+public record EventFilter(Set<String> topics, Set<Set<String>> terms, String text) {
     private static final Set<String> HIGH_VOLUME_TOPICS =
             Topics.HIGH_VOLUME.stream()
                     .map(Topic::baseName)
@@ -22,6 +25,12 @@ public record EventFilter(Set<String> topics, Set<Set<String>> terms) {
     public EventFilter {
         topics = Set.copyOf(topics);
         terms = Set.copyOf(terms);
+        text = text.toLowerCase(Locale.ROOT);
+    }
+
+    /** Creates a filter without a text. */
+    public EventFilter(Set<String> topics, Set<Set<String>> terms) {
+        this(topics, terms, "");
     }
 
     /** Returns whether the filter selects the topic. */
@@ -31,15 +40,17 @@ public record EventFilter(Set<String> topics, Set<Set<String>> terms) {
 
     /** Returns whether an event matches all search terms. */
     public boolean matches(JsonNode event) {
-        return terms.stream().allMatch(alternatives -> mentions(event, alternatives));
+        return terms.stream().allMatch(alternatives -> mentions(event, alternatives::contains))
+                && (text.isEmpty()
+                        || mentions(event, value -> value.toLowerCase(Locale.ROOT).contains(text)));
     }
 
-    private static boolean mentions(JsonNode node, Set<String> alternatives) {
+    private static boolean mentions(JsonNode node, Predicate<String> wanted) {
         if (node.isValueNode()) {
-            return alternatives.contains(node.asText());
+            return wanted.test(node.asText());
         }
         for (JsonNode child : node) {
-            if (mentions(child, alternatives)) {
+            if (mentions(child, wanted)) {
                 return true;
             }
         }
