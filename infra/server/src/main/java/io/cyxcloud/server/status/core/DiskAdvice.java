@@ -50,6 +50,10 @@ public final class DiskAdvice {
             if (node.health() == NodeHealth.FAILED || node.health() == NodeHealth.SUSPECTED) {
                 return Optional.of(node.id() + " is down");
             }
+            // Its shards still count as available, although its disk may be gone.
+            if (node.health() == NodeHealth.DEGRADED && !node.full()) {
+                return Optional.of(node.id() + " has a disk problem");
+            }
             AdminState state = node.adminState();
             if (node.health() == NodeHealth.OFFLINE
                     && state != null

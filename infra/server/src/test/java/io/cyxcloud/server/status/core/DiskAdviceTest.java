@@ -36,6 +36,13 @@ class DiskAdviceTest {
     }
 
     @Test
+    void theNextDiskWaitsForADiskThatDoesNotRespond() {
+        var map = new ClusterMap(1, List.of(node("m1-d1", NodeHealth.DEGRADED, null)));
+        assertThat(DiskAdvice.obstacle(map, RedundancySummary.of(List.of(), 0), log(3), NOW_MS))
+                .contains("m1-d1 has a disk problem");
+    }
+
+    @Test
     void namesTheOnlyDiskOfOneOfTwoMachines() {
         assertThat(DiskAdvice.soleDisk(map("m1-d1", "m1-d2", "m2-d1")).orElseThrow())
                 .contains("losing m2-d1", "--resume m2");
@@ -51,16 +58,8 @@ class DiskAdviceTest {
                 new ChunkCoding(
                         "STANDARD", RedundancyScheme.reedSolomon(1, parityShards), List.of());
         var count = new ChunkCount(coding, availableCount, availableCount - 1, false, 1, 1);
-        Set<Integer> ids = IntStream.range(0, replicaCount).boxed().collect(Collectors.toSet());
-        var log =
-                new LogRedundancy(
-                        ids.stream()
-                                .map(id ->
-                                        new LogRedundancy.Replica(id, "r" + id, "m1", true, true))
-                                .toList(),
-                        List.of(new LogRedundancy.Partition(ids, ids, 2)));
         return DiskAdvice.obstacle(
-                map, RedundancySummary.of(List.of(count), countAgeMs), log, NOW_MS);
+                map, RedundancySummary.of(List.of(count), countAgeMs), log(replicaCount), NOW_MS);
     }
 
     private static ClusterMap map(String... disks) {
@@ -72,5 +71,14 @@ class DiskAdviceTest {
         var location = new NodeLocation("dc1", "r1", disk.substring(0, 2), "");
         return new NodeInfo(
                 new NodeId(disk), location, new NodeEndpoint("host", 1), 1, health, state);
+    }
+
+    private static LogRedundancy log(int replicaCount) {
+        Set<Integer> ids = IntStream.range(0, replicaCount).boxed().collect(Collectors.toSet());
+        return new LogRedundancy(
+                ids.stream()
+                        .map(id -> new LogRedundancy.Replica(id, "r" + id, "m1", true, true))
+                        .toList(),
+                List.of(new LogRedundancy.Partition(ids, ids, 2)));
     }
 }
