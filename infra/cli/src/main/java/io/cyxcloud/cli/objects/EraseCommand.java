@@ -1,25 +1,16 @@
 package io.cyxcloud.cli.objects;
 
-import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
-import io.cyxcloud.events.object.ObjectCommand.EraseObject;
-import io.cyxcloud.events.purge.PurgeEvent.PurgeRequested;
-import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.events.query.Rejection;
-import io.cyxcloud.events.state.BucketRow;
-import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.events.value.ObjectName;
-import io.cyxcloud.events.value.VersionName;
-import io.cyxcloud.placement.api.Metadata;
-import io.cyxcloud.placement.api.MetadataUnavailableException;
-import io.cyxcloud.placement.api.NoSuchBucketException;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.admin.api.AdminClient;
+import io.cyxcloud.server.admin.api.None;
+import io.cyxcloud.server.admin.erasure.CopyReport;
+import io.cyxcloud.server.admin.erasure.ErasureApi;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -46,7 +37,7 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class EraseCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
-    @Mixin private BrokerOptions broker;
+    @Mixin private AdminOptions admin;
 
     @Parameters(paramLabel = "BUCKET", description = "Bucket name.")
     private String bucket;
@@ -65,9 +56,8 @@ public final class EraseCommand implements Callable<Integer> {
     @Option(
             names = "--by",
             paramLabel = "WHO",
-            defaultValue = "${sys:user.name}",
-            description = "Requester and reason, recorded in the log. Default: ${DEFAULT-VALUE}.")
-    private String by;
+            description = "Requester and reason, recorded in the log with your name.")
+    private @Nullable String by;
 
     @Option(
             names = "--bypass-governance",
@@ -85,7 +75,7 @@ public final class EraseCommand implements Callable<Integer> {
                     "Return when no disk holds the object, except for bytes that a copy shares.")
     private boolean waits;
 
-    @Mixin private ErasureTimeout timeout;
+    @Mixin private ErasureWait waiting;
 
     @Option(names = "--yes", description = "Do not prompt for confirmation.")
     private boolean yes;
@@ -101,49 +91,31 @@ public final class EraseCommand implements Callable<Integer> {
             List<CopyReport.Copy> copies) {}
 
     @Override
-    public Integer call() throws InterruptedException {
-        VersionName versionName = version == null ? null : ObjectsCommand.version(version);
+    public Integer call() throws IOException, InterruptedException {
         String target =
-                (versionName == null ? "everything" : "version " + version)
+                (version == null ? "everything" : "version " + version)
                         + " of %s in %s".formatted(key, bucket);
-        CyxConfig config = broker.awaitCluster("object");
-        int status;
-        CopyReport copies;
-        try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
-            Metadata metadata = context.metadata(config);
-            BucketRow row = ObjectsCommand.bucket(metadata, bucket);
+        try (AdminClient client = admin.open("object")) {
+            if (waits) {
+                // A caller who may not follow erasures must learn that before anything is erased.
+                var _ = client.call(ErasureApi.COMPLETION, ErasureApi.Ticket.NOW);
+            }
             if (!yes && !Terminal.confirm("This cannot be undone. Erase " + target)) {
                 throw new OperatorException("nothing was erased");
             }
-            if (metadata.pinnedTo(row)
-                            .execute(
-                                    new EraseObject(
-                                            new CommandId(UUID.randomUUID()),
-                                            row.bucket(),
-                                            key,
-                                            versionName,
-                                            by,
-                                            bypassGovernance))
-                    instanceof ObjectRejected rejected) {
-                throw new OperatorException(
-                        "nothing was erased: %s: %s%s"
-                                .formatted(rejected.reason(), rejected.detail(), advice(rejected)));
+            CopyReport copies =
+                    client.call(
+                            ErasureApi.ERASE,
+                            new ErasureApi.Erase(bucket, key, version, by, bypassGovernance, now));
+            int status = 0;
+            if (waits) {
+                status = waiting.await(client, spec.commandLine().getErr());
+                // The copies may have changed during the wait.
+                copies = client.call(ErasureApi.COPIES, None.VALUE).ofErased(bucket, key);
             }
-            try (ErasureProgress erasures = new ErasureProgress(config, context)) {
-                status = complete(erasures);
-                copies = erasures.copies(new ObjectName(row.bucket(), key));
-            }
-        } catch (NoSuchBucketException e) {
-            throw new OperatorException(
-                    "bucket " + bucket + " was deleted during the operation", e);
-        } catch (MetadataUnavailableException e) {
-            throw new OperatorException(
-                    "metadata is unavailable: %s; run 'object history' to check whether the object was erased"
-                            .formatted(e.getMessage()),
-                    e);
+            print(target, waits && status == 0, copies);
+            return status;
         }
-        print(target, waits && status == 0, copies);
-        return status;
     }
 
     private void print(String target, boolean isPurged, CopyReport report) {
@@ -166,19 +138,5 @@ public final class EraseCommand implements Callable<Integer> {
                                     : "; 'cyxcloud erasures wait' returns when no disk holds it"));
         }
         out.flush();
-    }
-
-    private int complete(ErasureProgress erasures) throws InterruptedException {
-        if (now) {
-            erasures.append(new PurgeRequested(by));
-        }
-        return waits ? erasures.await(timeout.value(), spec.commandLine().getErr()) : 0;
-    }
-
-    private static String advice(ObjectRejected rejected) {
-        return rejected.reason() == Rejection.NO_SUCH_KEY
-                        || rejected.reason() == Rejection.NO_SUCH_VERSION
-                ? ". If it has left the history window, 'cyxcloud erasures purge --wait' removes what remains"
-                : "";
     }
 }

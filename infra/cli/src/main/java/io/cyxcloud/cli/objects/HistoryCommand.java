@@ -1,21 +1,17 @@
 package io.cyxcloud.cli.objects;
 
-import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
-import io.cyxcloud.placement.api.Metadata;
-import io.cyxcloud.placement.api.MetadataUnavailableException;
-import io.cyxcloud.placement.client.HistoryTrim;
-import io.cyxcloud.server.broker.BrokerLink;
-import io.cyxcloud.server.config.ConfigValue;
-import io.cyxcloud.server.config.CyxConfig;
-import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.admin.api.AdminClient;
+import io.cyxcloud.server.admin.api.None;
+import io.cyxcloud.server.admin.history.HistoryApi;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.status.NodeSpaceReader;
-import io.cyxcloud.server.status.core.NodeSpace;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -53,7 +49,7 @@ public final class HistoryCommand {
                 "  cyxcloud history trim --keep 0s --yes"
             })
     int trim(
-            @Mixin BrokerOptions broker,
+            @Mixin AdminOptions admin,
             @Option(
                             names = "--keep",
                             paramLabel = "TIME",
@@ -63,19 +59,18 @@ public final class HistoryCommand {
             @Option(
                             names = "--by",
                             paramLabel = "WHO",
-                            defaultValue = "${sys:user.name}",
                             description = "Requester and reason, recorded in the log.")
-                    String by,
+                    @Nullable String by,
             @Option(names = "--yes", description = "Do not prompt for confirmation.") boolean yes,
             @Option(names = "--no-wait", description = "Do not wait for the space to be freed.")
                     boolean noWait)
-            throws InterruptedException {
-        Duration keep = duration(keepText);
-        CyxConfig config = broker.awaitCluster("history");
-        try (ProcessContext context = ProcessContext.connect(config, false, _ -> {});
-                NodeSpaceReader space = new NodeSpaceReader(BrokerLink.access(config.kafka()))) {
-            Metadata metadata = context.metadata(config);
-            var _ = metadata.history(); // fails before the prompt if metadata is unavailable
+            throws IOException, InterruptedException {
+        HistoryApi.Trim request = new HistoryApi.Trim(keepText, by);
+        var _ = request.duration();
+        try (AdminClient client = admin.open("history")) {
+            // These fail before the prompt if metadata is unavailable or the caller is denied.
+            var _ = client.call(HistoryApi.WINDOW, None.VALUE);
+            HistoryApi.Space before = client.call(HistoryApi.SPACE, None.VALUE);
             String prompt =
                     "Objects deleted or overwritten more than %s ago will be lost for good, in all"
                                     .formatted(keepText)
@@ -83,27 +78,23 @@ public final class HistoryCommand {
             if (!yes && !Terminal.confirm(prompt)) {
                 throw new OperatorException("the history was not trimmed");
             }
-            NodeSpace before = space.read();
-            HistoryTrim.append(context.commandLog(), keep, by);
-            print("history now starts at " + Instant.ofEpochMilli(metadata.history().fromMs()));
+            print(
+                    "history now starts at "
+                            + Instant.ofEpochMilli(client.call(HistoryApi.TRIM, request).fromMs()));
             if (!noWait) {
-                follow(space, before);
+                follow(client, before);
             }
-        } catch (MetadataUnavailableException e) {
-            throw new OperatorException(
-                    "metadata is unavailable: %s. The trim may be incomplete; repeating it is safe"
-                            .formatted(e.getMessage()),
-                    e);
         }
         return 0;
     }
 
     /** Prints progress until the nodes have stopped deleting and compacting. */
-    private void follow(NodeSpaceReader space, NodeSpace before) throws InterruptedException {
-        NodeSpace last = before;
+    private void follow(AdminClient client, HistoryApi.Space before)
+            throws IOException, InterruptedException {
+        HistoryApi.Space last = before;
         for (int idlePolls = 0; idlePolls < IDLE_POLLS_MAX; idlePolls++) {
             Thread.sleep(POLL);
-            NodeSpace now = space.read();
+            HistoryApi.Space now = client.call(HistoryApi.SPACE, None.VALUE);
             if (now.liveBytes() < last.liveBytes() || now.usedBytes() < last.usedBytes()) {
                 idlePolls = 0;
                 print(progress(before, now));
@@ -111,7 +102,7 @@ public final class HistoryCommand {
             last = now;
         }
         print("done: " + progress(before, last));
-        if (last.fullCount() > 0) {
+        if (last.fullNodes() > 0) {
             print(
                     "Some nodes are still full. Delete more objects, old versions or incomplete"
                             + " multipart uploads and trim again, use a shorter --keep, or add"
@@ -119,25 +110,14 @@ public final class HistoryCommand {
         }
     }
 
-    private static String progress(NodeSpace before, NodeSpace now) {
+    private static String progress(HistoryApi.Space before, HistoryApi.Space now) {
         return String.format(
                 Locale.ROOT,
                 "%.1f MiB of shards deleted, %.1f MiB freed, %d of %d nodes full",
                 Math.max(0, before.liveBytes() - now.liveBytes()) / MIB,
                 Math.max(0, before.usedBytes() - now.usedBytes()) / MIB,
-                now.fullCount(),
-                now.heartbeats().size());
-    }
-
-    private static Duration duration(String text) {
-        try {
-            Duration keep = ConfigValue.duration(text);
-            var _ = keep.toMillis();
-            return keep;
-        } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new OperatorException(
-                    "--keep " + text + ": expected a duration such as 0s, 30m or 1d", e);
-        }
+                now.fullNodes(),
+                now.nodes());
     }
 
     private void print(String line) {

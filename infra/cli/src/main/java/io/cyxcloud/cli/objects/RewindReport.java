@@ -2,11 +2,14 @@ package io.cyxcloud.cli.objects;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.cyxcloud.placement.restore.PointInTimeRestore;
 import io.cyxcloud.placement.restore.PointInTimeRestore.Outcome;
-import io.cyxcloud.placement.restore.PointInTimeRestore.Step;
-import io.cyxcloud.placement.restore.core.KeyChange;
+import io.cyxcloud.server.admin.api.Documents;
+import io.cyxcloud.server.admin.history.HistoryApi;
+import io.cyxcloud.server.admin.job.JobApi;
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -17,7 +20,7 @@ import java.util.function.LongSupplier;
  * Prints the output of a point-in-time restore as text or JSON: one line per change, progress once
  * per second, and a summary. Not thread-safe.
  */
-final class RewindReport implements PointInTimeRestore.Progress {
+final class RewindReport {
     private static final long PROGRESS_EVERY_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final PrintWriter out;
@@ -41,13 +44,26 @@ final class RewindReport implements PointInTimeRestore.Progress {
         this.lastProgressNs = nowNs.getAsLong();
     }
 
-    @Override
-    public void step(Step step) {
+    void print(JobApi.Output output) {
+        for (String line : output.lines()) {
+            try {
+                step(
+                        Documents.fromResponse(
+                                HistoryApi.RestoreStep.class,
+                                line.getBytes(StandardCharsets.UTF_8)));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        keysScanned(output.job().done());
+    }
+
+    void step(HistoryApi.RestoreStep step) {
         counts.merge(step.outcome(), 1L, Long::sum);
-        String action = action(step.change());
+        String action = step.action();
         if (json) {
             ObjectNode line = JsonNodeFactory.instance.objectNode();
-            line.put("key", step.change().key());
+            line.put("key", step.key());
             line.put("action", action);
             line.put("outcome", name(step.outcome()));
             if (!step.detail().isEmpty()) {
@@ -57,18 +73,12 @@ final class RewindReport implements PointInTimeRestore.Progress {
         } else {
             out.println(
                     step.outcome() == Outcome.PLANNED || step.outcome() == Outcome.MADE
-                            ? action + " " + escape(step.change().key())
-                            : "NOT "
-                                    + action
-                                    + " "
-                                    + escape(step.change().key())
-                                    + ": "
-                                    + step.detail());
+                            ? action + " " + escape(step.key())
+                            : "NOT " + action + " " + escape(step.key()) + ": " + step.detail());
         }
     }
 
-    @Override
-    public void keysScanned(long keyCount) {
+    private void keysScanned(long keyCount) {
         scannedCount = keyCount;
         if (nowNs.getAsLong() - lastProgressNs >= PROGRESS_EVERY_NS) {
             lastProgressNs = nowNs.getAsLong();
@@ -130,13 +140,5 @@ final class RewindReport implements PointInTimeRestore.Progress {
 
     private static String name(Outcome outcome) {
         return outcome.name().toLowerCase(Locale.ROOT);
-    }
-
-    private static String action(KeyChange change) {
-        return switch (change) {
-            case KeyChange.Deleted _ -> "restore";
-            case KeyChange.Overwritten _ -> "replace";
-            case KeyChange.Added _ -> "delete";
-        };
     }
 }

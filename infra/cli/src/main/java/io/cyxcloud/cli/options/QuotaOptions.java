@@ -1,6 +1,7 @@
 package io.cyxcloud.cli.options;
 
 import io.cyxcloud.events.value.Quota;
+import io.cyxcloud.server.admin.bucket.BucketApi;
 import io.cyxcloud.server.config.ByteSize;
 import io.cyxcloud.server.error.OperatorException;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,13 @@ public final class QuotaOptions {
         } catch (IllegalArgumentException e) {
             throw new OperatorException("quota: " + e.getMessage(), e);
         }
+    }
+
+    /** Returns the request that changes the given limits of a bucket. */
+    public BucketApi.QuotaRequest forBucket(String bucket) {
+        Quota given = applyTo(Quota.NONE);
+        return new BucketApi.QuotaRequest(
+                bucket, size == null ? null : Long.valueOf(given.sizeBytesMax()), objects);
     }
 
     /** Formats a quota for display. */

@@ -1,15 +1,12 @@
 package io.cyxcloud.cli.setup;
 
+import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.AdminOptions;
-import io.cyxcloud.events.json.Json;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.api.Documents;
 import io.cyxcloud.server.admin.api.Endpoint;
 import io.cyxcloud.server.admin.api.None;
 import io.cyxcloud.server.admin.job.JobApi;
 import io.cyxcloud.server.admin.keys.KeyApi;
 import io.cyxcloud.server.admin.keys.KeyNeeds;
-import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.json.EventJson;
 import java.io.IOException;
 import java.time.Instant;
@@ -62,12 +59,6 @@ final class KeyJobs {
     private static <Q extends Record, R> R run(
             AdminOptions admin, Endpoint<Q, JobApi.Job> endpoint, Q request, Class<R> result)
             throws IOException, InterruptedException {
-        try (AdminClient client = admin.open("keys")) {
-            JobApi.Job job = JobApi.await(client, client.call(endpoint, request), _ -> {});
-            if (job.state() != JobApi.State.SUCCEEDED) {
-                throw new OperatorException(job.message());
-            }
-            return Documents.fromResponse(result, Json.MAPPER.writeValueAsBytes(job.result()));
-        }
+        return AdminJobs.run(admin, endpoint, request, result, _ -> {});
     }
 }

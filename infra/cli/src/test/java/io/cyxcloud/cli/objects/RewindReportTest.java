@@ -2,10 +2,8 @@ package io.cyxcloud.cli.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.placement.restore.PointInTimeRestore.Outcome;
-import io.cyxcloud.placement.restore.PointInTimeRestore.Step;
-import io.cyxcloud.placement.restore.core.KeyChange;
+import io.cyxcloud.server.admin.history.HistoryApi;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
@@ -18,16 +16,12 @@ class RewindReportTest {
         PrintWriter out = new PrintWriter(text, true);
         RewindReport report = new RewindReport(out, out, false, () -> 0);
         String key = "a\nrestore b\\\u001b[2J é";
-        report.step(new Step(added(key), Outcome.MADE, ""));
-        report.step(new Step(added(key), Outcome.OVERTAKEN, "why"));
+        report.step(new HistoryApi.RestoreStep(key, "delete", Outcome.MADE, ""));
+        report.step(new HistoryApi.RestoreStep(key, "delete", Outcome.OVERTAKEN, "why"));
         assertThat(text.toString().lines())
                 .containsExactly(
                         "delete a\\u000arestore b\\\\\\u001b[2J é",
                         "NOT delete a\\u000arestore b\\\\\\u001b[2J é: why");
         assertThat(report.isComplete()).isFalse();
-    }
-
-    private static KeyChange added(String key) {
-        return new KeyChange.Added(new ListedObject(key, 1, "etag", 1, "STANDARD"));
     }
 }

@@ -16,10 +16,12 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.s3.protocol.core.UriCodec;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -175,26 +178,43 @@ class LimitsIT {
                 .until(() ->
                         console.getJson("status").path("stored").path("buckets").asInt()
                                 == BUCKET_COUNT + 2);
-        long thenMs = System.currentTimeMillis();
-        List<String> expected = new ArrayList<>(NAMES.subList(98_500, BUCKET_COUNT));
-        expected.addAll(List.of("z-plain", "z-versioned"));
-        assertThat(consoleNames(console, "")).isEqualTo(expected);
+
+        List<String> expected = new ArrayList<>(NAMES.subList(99_000, BUCKET_COUNT));
+        assertThat(consoleNames(console)).isEqualTo(expected);
         root.deleteBucket(b -> b.bucket("many-099000")).join();
         root.createBucket(b -> b.bucket("many-099000-later")).join();
-        Awaitility.await()
-                .atMost(WAIT_MAX)
-                .until(() -> consoleNames(console, "&asOf=" + thenMs).equals(expected));
+        expected.set(expected.indexOf("many-099000"), "many-099000-later");
+        assertThat(consoleNames(console)).isEqualTo(expected);
     }
 
-    private static List<String> consoleNames(ConsoleClient console, String more) throws Exception {
+    /** Pages through the console's S3 proxy, as its list of buckets does. */
+    private static List<String> consoleNames(ConsoleClient console) throws Exception {
         List<String> names = new ArrayList<>();
-        String after = "many-098499";
-        while (!after.isEmpty()) {
-            JsonNode page = console.getJson("buckets?after=" + after + more);
-            names.addAll(page.get("buckets").findValuesAsText("name"));
-            after = page.get("next").asText();
-        }
+        String more = "";
+        do {
+            String page =
+                    new String(
+                            console.send(
+                                            "GET",
+                                            "/s3?max-buckets=100&prefix=many-099" + more,
+                                            new byte[0])
+                                    .body(),
+                            StandardCharsets.UTF_8);
+            elements(page, "Name").forEach(names::add);
+            more =
+                    elements(page, "ContinuationToken")
+                            .map(token -> "&continuation-token=" + UriCodec.encode(token))
+                            .findFirst()
+                            .orElse("");
+        } while (!more.isEmpty());
         return names;
+    }
+
+    private static Stream<String> elements(String xml, String name) {
+        return Pattern.compile("<" + name + ">([^<]+)")
+                .matcher(xml)
+                .results()
+                .map(match -> match.group(1));
     }
 
     private void bucketLimitHoldsUnderConcurrency(S3AsyncClient alice) {

@@ -10,6 +10,7 @@ import io.cyxcloud.events.object.ObjectEvent.OfKey;
 import io.cyxcloud.events.topic.SchemaAdded;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
-import software.amazon.awssdk.services.s3.model.ObjectCannedACL;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.ObjectOwnership;
 import software.amazon.awssdk.services.s3.model.S3Response;
@@ -74,7 +74,9 @@ class RequestOriginIT {
                                 .tagging(t -> t.tagSet(Tag.builder().key("k").value("v").build()))),
                 "ObjectTagged");
         expect(
-                s3.putObjectAcl(b -> b.bucket(bucket).key("a").acl(ObjectCannedACL.PRIVATE)),
+                // An unchanged ACL would cause no event.
+                s3.putObjectAcl(
+                        b -> b.bucket(bucket).key("a").grantRead("id=" + RootCredentials.OWNER_ID)),
                 "ObjectAclSet");
         expect(
                 s3.putObjectLegalHold(

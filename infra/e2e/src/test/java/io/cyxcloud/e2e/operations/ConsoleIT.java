@@ -48,7 +48,7 @@ class ConsoleIT {
         try (ConsoleClient console = new ConsoleClient(cluster)) {
 
             long beforeMs = System.currentTimeMillis();
-            try (InputStream events = console.stream("events?bucket=" + bucket)) {
+            try (InputStream events = console.stream("events/stream?bucket=" + bucket)) {
                 BufferedReader lines =
                         new BufferedReader(new InputStreamReader(events, StandardCharsets.UTF_8));
                 assertThat(lines.readLine()).startsWith(":"); // The subscription is active.
@@ -64,10 +64,9 @@ class ConsoleIT {
                         .isTrue();
             }
             awaitAllShardsAcknowledged(console);
-            JsonNode listed = console.getJson("objects?bucket=" + bucket + "&prefix=console/");
-            assertThat(listed.get("objects").get(0).get("key").asText()).isEqualTo("console/big");
-            assertThat(console.getJson("buckets").get("buckets").findValuesAsText("name"))
-                    .contains(bucket);
+            JsonNode usage = console.getJson("buckets/usage?names=" + bucket).at("/buckets/0");
+            assertThat(usage.get("sizeBytes").asInt()).isEqualTo(ONE_CHUNK);
+            assertThat(usage.get("owner").asText()).isEqualTo("root");
             assertShowsAllUsers(console);
             checkPointInTimeViews(console, beforeMs);
             Awaitility.await()
@@ -100,17 +99,20 @@ class ConsoleIT {
     /** Checks the views from before the object was written and from before the cluster existed. */
     private void checkPointInTimeViews(ConsoleClient console, long beforeMs)
             throws IOException, InterruptedException {
-        String asOf = "asOf=" + beforeMs;
-        JsonNode listed = console.getJson("objects?bucket=" + bucket + "&prefix=console/&" + asOf);
-        assertThat(listed.get("objects")).isEmpty();
-        assertThat(console.getJson("buckets?" + asOf).get("buckets").findValuesAsText("name"))
-                .contains(bucket);
-        assertThat(console.getJson("status?" + asOf).get("nodes"))
+        JsonNode window = console.getJson("history/window");
+        assertThat(window.get("fromMs").asLong()).isLessThan(beforeMs);
+        String range =
+                "?bucket=%s&fromMs=%d&toMs=%s".formatted(bucket, beforeMs, window.get("nowMs"));
+        assertThat(console.getJson("history/diff" + range).get("changes"))
+                .singleElement()
+                .satisfies(change -> {
+                    assertThat(change.get("key").asText()).isEqualTo("console/big");
+                    assertThat(change.hasNonNull("before")).isFalse();
+                });
+        assertThat(console.getJson("history/activity" + range).findValuesAsText("firstKey"))
+                .containsExactly("console/big");
+        assertThat(console.getJson("status?asOf=" + beforeMs).get("nodes"))
                 .hasSize(cluster.nodeNames().size());
-        JsonNode object = console.getJson("object?bucket=" + bucket + "&key=console/big&" + asOf);
-        assertThat(object.get("version").isNull()).isTrue();
-        assertThat(console.getJson("history").get("fromMs").asLong()).isLessThan(beforeMs);
-        assertThat(console.getJson("buckets?asOf=1").get("buckets")).isEmpty();
         assertThat(console.getJson("status?asOf=1").get("nodes")).isEmpty();
     }
 
@@ -119,7 +121,7 @@ class ConsoleIT {
                 .atMost(TIMEOUT)
                 .untilAsserted(() -> {
                     JsonNode object =
-                            console.getJson("object?bucket=" + bucket + "&key=console/big");
+                            console.getJson("objects/layout?bucket=" + bucket + "&key=console/big");
                     assertThat(object.get("version").get("sizeBytes").asInt()).isEqualTo(ONE_CHUNK);
                     assertThat(object.get("body").get("chunks")).isNotEmpty();
                     for (JsonNode chunk : object.get("body").get("chunks")) {

@@ -9,14 +9,17 @@ import io.cyxcloud.server.admin.api.Endpoint;
 import io.cyxcloud.server.admin.api.Route;
 import io.cyxcloud.server.admin.bucket.BucketRoutes;
 import io.cyxcloud.server.admin.cluster.ClusterRoutes;
+import io.cyxcloud.server.admin.erasure.ErasureRoutes;
 import io.cyxcloud.server.admin.events.EventRoutes;
 import io.cyxcloud.server.admin.history.HistoryRoutes;
 import io.cyxcloud.server.admin.identity.IdentityRoutes;
 import io.cyxcloud.server.admin.job.Jobs;
 import io.cyxcloud.server.admin.keys.KeyRoutes;
 import io.cyxcloud.server.admin.notification.NotificationApi;
+import io.cyxcloud.server.admin.object.ObjectRoutes;
 import io.cyxcloud.server.admin.share.ShareRoutes;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,6 +57,8 @@ public final class AdminService {
                         IdentityRoutes.of(cluster),
                         BucketRoutes.of(cluster),
                         HistoryRoutes.of(cluster),
+                        ObjectRoutes.of(cluster),
+                        ErasureRoutes.of(cluster),
                         ShareRoutes.of(cluster),
                         KeyRoutes.of(cluster),
                         EventRoutes.of(cluster),

@@ -114,13 +114,13 @@ public final class PointInTimeRestore {
      */
     public PointInTimeRestore(
             Metadata metadata, BucketRow bucket, String prefix, long timeMs, Supplier<UUID> ids) {
-        RetainedHistory retained = metadata.history();
-        if (timeMs < retained.fromMs()) {
-            throw new OutOfHistoryException(retained.fromMs());
-        }
         if (timeMs < bucket.createdMs()) {
             throw new IllegalArgumentException(
                     "the bucket " + bucket.name() + " was created after the requested time");
+        }
+        RetainedHistory retained = metadata.history();
+        if (timeMs < retained.fromMs()) {
+            throw new OutOfHistoryException(retained.fromMs());
         }
         this.metadata = metadata.pinnedTo(bucket);
         this.bucket = bucket.bucket();

@@ -2,10 +2,12 @@ package io.cyxcloud.server.admin.api;
 
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.api.OutOfHistoryException;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.server.error.OperatorException;
 import java.util.Optional;
+import org.apache.kafka.common.KafkaException;
 
 /** A rejected admin request. The message is shown to the caller, and should say what to do. */
 public final class AdminException extends OperatorException {
@@ -51,13 +53,16 @@ public final class AdminException extends OperatorException {
                     case AdminException e -> e;
                     case OperatorException _ -> conflict(message);
                     case IllegalArgumentException _, OutOfHistoryException _ -> invalid(message);
+                    case NoSuchBucketException _ ->
+                            notFound(
+                                    "the bucket was deleted during the operation; a new bucket with that name is not affected");
                     case S3Exception e -> new AdminException(e.error().status(), e.text());
                     case MetadataUnavailableException _ ->
                             unavailable(
                                     "metadata is unavailable ("
                                             + message
                                             + "); a requested change may still be applied");
-                    case LogUnavailableException _ ->
+                    case LogUnavailableException _, KafkaException _ ->
                             unavailable("the event log is unavailable: " + message);
                     default -> null;
                 });

@@ -11,6 +11,7 @@ import io.cyxcloud.server.pki.RootCredentials;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The authenticated sender of an admin request.
@@ -53,6 +54,13 @@ public record Caller(
     /** Returns the name for people: a user name, a role and its session, or {@code root}. */
     public String name() {
         return credential.name();
+    }
+
+    /**
+     * Returns the requester to record in the log. A stated one is followed by the caller's name.
+     */
+    public String requester(@Nullable String stated) {
+        return stated == null || stated.isBlank() ? name() : stated + " (" + name() + ")";
     }
 
     /** Returns the origin for the object commands that this request sends. */

@@ -36,7 +36,7 @@ public final class BucketApi {
                             "admin:GetBucketUsage",
                             UsageRequest.class,
                             UsageList.class,
-                            "Return the owner, size and quota of up to 100 buckets. Omits those that the caller may not list.")
+                            "Return the owner, size and quota of up to 100 buckets. Omits those that the caller may not list, unless the action is allowed on them.")
                     .with(Endpoint.Access.OWN);
     public static final Endpoint<QuotaRequest, Usage> SET_QUOTA =
             Endpoint.post(

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Implements the endpoints for bucket usage, quotas and object layouts. */
 public final class BucketRoutes {
@@ -38,13 +39,27 @@ public final class BucketRoutes {
                         (_, request) -> setQuota(cluster, request)),
                 new Route<>(
                         BucketApi.LAYOUT,
-                        request -> PolicyRequest.arn(request.bucket()) + "/" + request.key(),
+                        request -> objectArn(request.bucket(), request.key()),
                         (_, request) -> layout(cluster.metadata(), request)));
     }
 
     /** Returns a bucket's current row, or throws {@link AdminException}. */
     public static BucketRow require(Metadata metadata, String name) {
         return metadata.bucket(name).orElseThrow(() -> missing(name));
+    }
+
+    /** Parses an optional version id, or throws {@link AdminException}. */
+    public static @Nullable VersionName version(@Nullable String text) {
+        try {
+            return text == null ? null : VersionName.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw AdminException.invalid("invalid version id '" + text + "'");
+        }
+    }
+
+    /** Returns the ARN that a request for a key is authorized on. */
+    public static String objectArn(String bucket, String key) {
+        return PolicyRequest.arn(bucket) + "/" + key;
     }
 
     private static AdminException missing(String name) {
@@ -61,11 +76,20 @@ public final class BucketRoutes {
         List<BucketApi.Usage> found = new ArrayList<>();
         for (String name : names) {
             BucketRow row = cluster.metadata().bucket(name).orElse(null);
-            if (row != null && S3Permissions.of(cluster, caller, row).mayList("")) {
+            if (row != null && maySeeUsage(cluster, caller, row)) {
                 found.add(usage(cluster, row));
             }
         }
         return new BucketApi.UsageList(found);
+    }
+
+    private static boolean maySeeUsage(AdminCluster cluster, Caller caller, BucketRow row)
+            throws IOException, InterruptedException {
+        String action = BucketApi.USAGE.action();
+        String arn = PolicyRequest.arn(row.name());
+        return caller.isAllowed(action, arn)
+                || (!caller.isDenied(action, arn)
+                        && S3Permissions.of(cluster, caller, row).mayList(""));
     }
 
     private static BucketApi.Usage usage(AdminCluster cluster, BucketRow row)
@@ -123,12 +147,12 @@ public final class BucketRoutes {
         if (request.stream() < 0 || request.chunk() < 0) {
             throw AdminException.invalid("stream and chunk must not be negative");
         }
-        String version = request.version();
+
         return new ObjectLayouts(metadata)
                 .object(
                         request.bucket(),
                         request.key(),
-                        version == null ? null : VersionName.parse(version),
+                        version(request.version()),
                         request.stream(),
                         request.chunk())
                 .orElseThrow(() -> missing(request.bucket()));

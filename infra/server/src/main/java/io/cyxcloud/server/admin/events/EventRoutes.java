@@ -10,18 +10,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.kafka.common.KafkaException;
 
 /** Implements the endpoints for events. */
 public final class EventRoutes {
-    /** Each search has a consumer and a window of events in memory. */
-    private static final int SEARCHES_MAX = 4;
-
     private final AdminCluster cluster;
-    private final Semaphore searches = new Semaphore(SEARCHES_MAX);
 
     private EventRoutes(AdminCluster cluster) {
         this.cluster = cluster;
@@ -55,21 +48,14 @@ public final class EventRoutes {
                                 query.bucket(),
                                 query.node(),
                                 query.principal()));
-        if (!searches.tryAcquire(10, TimeUnit.SECONDS)) {
-            throw AdminException.unavailable("too many searches are running; try again");
-        }
-        try (LogSource source = new LogSource(cluster.context().history(), filter)) {
-            return EventSearch.page(
-                    source,
-                    query.fromMs(),
-                    Objects.requireNonNullElse(query.toMs(), System.currentTimeMillis() + 1),
-                    query.oldestFirst(),
-                    query.cursor());
-        } catch (KafkaException e) {
-            throw AdminException.unavailable("the events cannot be read: " + e.getMessage());
-        } finally {
-            searches.release();
-        }
+        long toMs = Objects.requireNonNullElse(query.toMs(), System.currentTimeMillis() + 1);
+        return LogSearches.of(cluster)
+                .run(kafka -> {
+                    try (LogSource source = new LogSource(kafka, filter)) {
+                        return EventSearch.page(
+                                source, query.fromMs(), toMs, query.oldestFirst(), query.cursor());
+                    }
+                });
     }
 
     private EventStream follow(EventApi.EventSubscription subscription)

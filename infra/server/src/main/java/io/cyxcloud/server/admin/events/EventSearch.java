@@ -77,7 +77,7 @@ final class EventSearch {
     }
 
     /** Bisects towards {@code last} for a window that is neither too large nor nearly empty. */
-    private static long boundary(Source source, long near, long last) {
+    static long boundary(Source source, long near, long last) {
         long origin = source.offsetSum(near);
         if (Math.abs(source.offsetSum(last) - origin) <= WINDOW_OFFSETS_MAX) {
             return last;

@@ -1,6 +1,5 @@
 package io.cyxcloud.server.admin.history;
 
-import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.ObjectRow;
@@ -8,6 +7,7 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.client.HistoryTrim;
 import io.cyxcloud.placement.restore.PointInTimeRestore;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
 import io.cyxcloud.server.admin.api.AdminCluster;
@@ -15,12 +15,17 @@ import io.cyxcloud.server.admin.api.AdminException;
 import io.cyxcloud.server.admin.api.Caller;
 import io.cyxcloud.server.admin.api.Route;
 import io.cyxcloud.server.admin.bucket.S3Permissions;
+import io.cyxcloud.server.admin.events.EventApi;
+import io.cyxcloud.server.admin.events.LogSearches;
 import io.cyxcloud.server.admin.job.JobApi;
 import io.cyxcloud.server.admin.job.Jobs;
+import io.cyxcloud.server.status.NodeSpaceReader;
+import io.cyxcloud.server.status.core.NodeSpace;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
@@ -35,17 +40,68 @@ public final class HistoryRoutes {
 
     public static List<Route<?, ?>> of(AdminCluster cluster) {
         return List.of(
+                Route.of(HistoryApi.WINDOW, (_, _) -> window(cluster)),
                 Route.of(
-                        HistoryApi.WINDOW,
-                        (_, _) ->
-                                new HistoryApi.Window(
-                                        cluster.metadata().history().fromMs(),
-                                        System.currentTimeMillis())),
+                        HistoryApi.ACTIVITY,
+                        (caller, request) -> activity(cluster, caller, request)),
+                Route.of(HistoryApi.TRIM, (caller, request) -> trim(cluster, caller, request)),
+                Route.of(HistoryApi.SPACE, (_, _) -> space(cluster)),
                 Route.of(HistoryApi.DIFF, (caller, request) -> diff(cluster, caller, request)),
                 Route.of(HistoryApi.KEY, (caller, request) -> revisions(cluster, caller, request)),
                 Route.of(
                         HistoryApi.RESTORE,
                         (caller, request) -> restore(cluster, caller, request)));
+    }
+
+    private static HistoryApi.Window window(AdminCluster cluster)
+            throws IOException, InterruptedException {
+        return new HistoryApi.Window(
+                cluster.metadata().history().fromMs(), System.currentTimeMillis());
+    }
+
+    private static HistoryApi.Window trim(
+            AdminCluster cluster, Caller caller, HistoryApi.Trim request)
+            throws IOException, InterruptedException {
+        Duration keep = request.duration();
+        HistoryTrim.append(cluster.context().commandLog(), keep, caller.requester(request.by()));
+        return window(cluster);
+    }
+
+    private static HistoryApi.Space space(AdminCluster cluster)
+            throws IOException, InterruptedException {
+        try (NodeSpaceReader reader = new NodeSpaceReader(cluster.context().kafka())) {
+            NodeSpace space = reader.read();
+            return new HistoryApi.Space(
+                    space.liveBytes(),
+                    space.usedBytes(),
+                    space.fullCount(),
+                    space.heartbeats().size());
+        }
+    }
+
+    private static HistoryApi.Activity activity(
+            AdminCluster cluster, Caller caller, HistoryApi.ActivityRequest request)
+            throws IOException, InterruptedException {
+        String prefix = Objects.requireNonNullElse(request.prefix(), "");
+        BucketRow bucket = authorize(cluster, caller, request.bucket(), prefix).bucket();
+        checkRange(request.fromMs(), request.toMs());
+        // The archive is older than the history window, which is all that the caller may list.
+        long fromMs =
+                Math.min(
+                        request.toMs(),
+                        Math.max(
+                                request.fromMs(),
+                                Math.max(bucket.createdMs(), window(cluster).fromMs())));
+        boolean seesAll = caller.isAllowed(EventApi.SEARCH.action(), "*");
+        Bursts bursts =
+                new Bursts(
+                        bucket.bucket(),
+                        prefix,
+                        principal -> seesAll || principal.equals(caller.credential().arn()));
+        long startMs =
+                LogSearches.of(cluster).readLatestObjectEvents(fromMs, request.toMs(), bursts::add);
+        return new HistoryApi.Activity(
+                bursts.newestFirst(), startMs > fromMs ? Long.valueOf(startMs) : null);
     }
 
     private static S3Permissions authorize(
@@ -86,7 +142,7 @@ public final class HistoryRoutes {
                 request.fromMs());
     }
 
-    /** The log gives the times of a key's commands, and metadata the state after each. */
+    /** The log gives the times of a key's events, and metadata the state after each. */
     private static HistoryApi.Revisions revisions(
             AdminCluster cluster, Caller caller, HistoryApi.KeyRequest request)
             throws IOException, InterruptedException {
@@ -99,25 +155,25 @@ public final class HistoryRoutes {
                         request.key(),
                         request.fromMs()); // Rejects expired times before the scan.
         NavigableSet<Long> times = new TreeSet<>(Set.of(request.fromMs()));
-        EventFeed feed =
-                new EventFeed(
-                        cluster.context().history(),
-                        Map.of(
-                                Topics.OBJECT_COMMANDS,
+        var _ =
+                LogSearches.of(cluster)
+                        .readKeys(
+                                List.of(Topics.OBJECT_EVENTS),
                                 request.fromMs(),
-                                Topics.OBJECT_EVENTS,
-                                request.fromMs()),
-                        Set.of(Bytes.copyOf(RecordKeys.ofObject(bucket.bucket(), request.key()))));
-        try {
-            feed.drain(entry -> {
-                if (times.add(Math.clamp(entry.timestampMs(), request.fromMs(), request.toMs()))
-                        && times.size() > REVISIONS_MAX + 1) {
-                    times.pollFirst();
-                }
-            });
-        } finally {
-            feed.closeIdle();
-        }
+                                Set.of(
+                                        Bytes.copyOf(
+                                                RecordKeys.ofObject(
+                                                        bucket.bucket(), request.key()))),
+                                entry -> {
+                                    if (times.add(
+                                                    Math.clamp(
+                                                            entry.timestampMs(),
+                                                            request.fromMs(),
+                                                            request.toMs()))
+                                            && times.size() > REVISIONS_MAX + 1) {
+                                        times.pollFirst();
+                                    }
+                                });
         Long next = times.first() > request.fromMs() ? times.first() : null;
         List<HistoryApi.Revision> found = new ArrayList<>();
         Long previous = null;
@@ -149,14 +205,18 @@ public final class HistoryRoutes {
                 Objects.requireNonNullElse(
                         request.key(), Objects.requireNonNullElse(request.prefix(), ""));
         S3Permissions permissions = authorize(cluster, caller, request.bucket(), prefix);
-        checkRange(request.toMs(), request.toMs());
+        if (request.toMs() > System.currentTimeMillis()) {
+            throw AdminException.invalid(
+                    Instant.ofEpochMilli(request.toMs()) + " is in the future");
+        }
         PointInTimeRestore restore =
                 new PointInTimeRestore(
-                        cluster.metadata(),
-                        permissions.bucket(),
-                        prefix,
-                        request.toMs(),
-                        UUID::randomUUID);
+                                cluster.metadata(),
+                                permissions.bucket(),
+                                prefix,
+                                request.toMs(),
+                                UUID::randomUUID)
+                        .requestedBy(caller.requestOrigin(request.bucket()));
         return Jobs.of(cluster)
                 .start(
                         caller,

@@ -2,9 +2,12 @@ package io.cyxcloud.server.admin.history;
 
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.placement.api.FoundVersion;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.restore.PointInTimeRestore;
 import io.cyxcloud.placement.restore.core.KeyChange;
 import io.cyxcloud.s3.policy.core.Action;
+import io.cyxcloud.server.admin.api.AdminException;
+import io.cyxcloud.server.admin.api.Documents;
 import io.cyxcloud.server.admin.bucket.S3Permissions;
 import io.cyxcloud.server.admin.job.Jobs;
 import java.util.ArrayList;
@@ -37,7 +40,13 @@ final class RestoreJob implements PointInTimeRestore.Guard {
 
     Jobs.Outcome run(PointInTimeRestore restore, Jobs.Progress progress) {
         Tally tally = new Tally(progress);
-        restore.guardedBy(this).run(request.dryRun(), tally);
+        try {
+            restore.guardedBy(this).run(request.dryRun(), tally);
+        } catch (MetadataUnavailableException e) {
+            throw AdminException.unavailable(
+                    "metadata is unavailable: %s; completed changes are kept, so start the restore again to finish"
+                            .formatted(e.getMessage()));
+        }
         return new Jobs.Outcome(
                 "%d changes %s, %d skipped"
                         .formatted(
@@ -48,7 +57,7 @@ final class RestoreJob implements PointInTimeRestore.Guard {
                         tally.changed, tally.skipped, tally.firstChanged, tally.firstSkipped));
     }
 
-    private static final class Tally implements PointInTimeRestore.Progress {
+    private final class Tally implements PointInTimeRestore.Progress {
         private final Jobs.Progress progress;
         private final List<HistoryApi.RestoreStep> firstChanged = new ArrayList<>();
         private final List<HistoryApi.RestoreStep> firstSkipped = new ArrayList<>();
@@ -76,8 +85,14 @@ final class RestoreJob implements PointInTimeRestore.Guard {
                         case KeyChange.Overwritten _ -> "replace";
                         case KeyChange.Added _ -> "delete";
                     };
+            var reported =
+                    new HistoryApi.RestoreStep(
+                            step.change().key(), action, step.outcome(), step.detail());
             if (listed.size() < LISTED_MAX) {
-                listed.add(new HistoryApi.RestoreStep(step.change().key(), action, step.detail()));
+                listed.add(reported);
+            }
+            if (request.printSteps()) {
+                progress.print(Documents.toJson(reported).toString());
             }
         }
 

@@ -1,12 +1,9 @@
 package io.cyxcloud.server.admin.job;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.cyxcloud.server.admin.api.AdminClient;
 import io.cyxcloud.server.admin.api.Endpoint;
 import io.cyxcloud.server.admin.api.None;
-import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +44,12 @@ public final class JobApi {
 
     public record JobId(String id) {}
 
+    /** Acknowledges the first {@code from} lines of a job's output. */
+    public record OutputRequest(String id, long from) {}
+
+    /** The next lines. They are the last if the job has ended. */
+    public record Output(Job job, List<String> lines) {}
+
     /** The jobs, newest first and without their results. */
     public record JobList(List<Job> jobs) {}
 
@@ -68,6 +71,15 @@ public final class JobApi {
                             Job.class,
                             "Return a job's progress or result. Waits up to a second for it to end.")
                     .with(Endpoint.Access.OWN);
+    public static final Endpoint<OutputRequest, Output> OUTPUT =
+            Endpoint.get(
+                            "getJobOutput",
+                            "/jobs/output",
+                            "admin:ListJobs",
+                            OutputRequest.class,
+                            Output.class,
+                            "Return a job's output from a line index on, and discard the earlier lines. A job pauses while its output is unread.")
+                    .with(Endpoint.Access.OWN);
     public static final Endpoint<JobId, Job> CANCEL =
             Endpoint.post(
                             "cancelJob",
@@ -79,15 +91,4 @@ public final class JobApi {
                     .with(Endpoint.Access.OWN);
 
     private JobApi() {}
-
-    /** Polls a job until it has ended, and returns its final state. */
-    public static Job await(AdminClient client, Job started, Consumer<Job> onProgress)
-            throws IOException, InterruptedException {
-        Job job = started;
-        while (job.state() == State.RUNNING) {
-            onProgress.accept(job);
-            job = client.call(GET, new JobId(job.id()));
-        }
-        return job;
-    }
 }

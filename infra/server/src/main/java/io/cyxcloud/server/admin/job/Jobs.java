@@ -30,6 +30,7 @@ public final class Jobs implements AutoCloseable {
 
     private static final int ENDED_MAX = 100;
     private static final Duration POLL_WAIT = Duration.ofSeconds(1);
+    private static final Duration OUTPUT_READ_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
 
@@ -38,9 +39,13 @@ public final class Jobs implements AutoCloseable {
         Outcome run(Progress progress) throws IOException, InterruptedException;
     }
 
-    /** Receives the number of finished items, and their total or 0. */
+    /** Receives a job's progress and output. */
     public interface Progress {
+        /** Sets the number of finished items, and their total or 0. */
         void set(long done, long total);
+
+        /** Adds a line to {@link JobApi#OUTPUT}. Blocks while the client is behind. */
+        void print(String line);
     }
 
     /** A summary for people, and a report of bounded size. */
@@ -58,6 +63,7 @@ public final class Jobs implements AutoCloseable {
         return List.of(
                 Route.of(JobApi.LIST, (caller, _) -> of(cluster).list(caller)),
                 Route.of(JobApi.GET, (caller, job) -> of(cluster).find(caller, job.id()).await()),
+                Route.of(JobApi.OUTPUT, (caller, request) -> of(cluster).output(caller, request)),
                 Route.of(
                         JobApi.CANCEL,
                         (caller, job) -> of(cluster).find(caller, job.id()).cancel().await()));
@@ -97,6 +103,17 @@ public final class Jobs implements AutoCloseable {
                         .toList());
     }
 
+    /** Reading consumes the output, so only the job's owner may do it. */
+    JobApi.Output output(Caller caller, JobApi.OutputRequest request) throws InterruptedException {
+        Entry entry = find(caller, request.id());
+        if (!entry.belongsTo(caller)) {
+            throw AdminException.denied("only the caller that started a job can read its output");
+        }
+        // The state is read first, so an ended job has no lines after these.
+        JobApi.Job job = entry.view(true);
+        return new JobApi.Output(job, entry.output.read(request.from(), POLL_WAIT));
+    }
+
     synchronized Entry find(Caller caller, String id) {
         Entry entry = entries.get(id);
         if (entry == null || !entry.isVisibleTo(caller)) {
@@ -124,7 +141,8 @@ public final class Jobs implements AutoCloseable {
     }
 
     /** One job. Its mutable fields are guarded by its monitor. */
-    static final class Entry {
+    static final class Entry implements Progress {
+        private final JobOutput output = new JobOutput(OUTPUT_READ_TIMEOUT);
         private final String id = UUID.randomUUID().toString();
         private final Caller owner;
         private final String kind;
@@ -147,7 +165,7 @@ public final class Jobs implements AutoCloseable {
 
         private void run(Work work) {
             try {
-                Outcome outcome = work.run(this::progress);
+                Outcome outcome = work.run(this);
                 end(outcome.message(), Documents.toJson(outcome.result()));
             } catch (IOException | InterruptedException | RuntimeException e) {
                 Optional<AdminException> expected = AdminException.of(e);
@@ -161,7 +179,13 @@ public final class Jobs implements AutoCloseable {
             }
         }
 
-        private synchronized void progress(long doneNow, long totalNow) {
+        @Override
+        public void print(String line) {
+            output.print(line);
+        }
+
+        @Override
+        public synchronized void set(long doneNow, long totalNow) {
             done = doneNow;
             total = totalNow;
         }
@@ -177,6 +201,7 @@ public final class Jobs implements AutoCloseable {
                             : summary;
             result = report;
             endedMs = System.currentTimeMillis();
+            output.close();
         }
 
         synchronized Entry cancel() {

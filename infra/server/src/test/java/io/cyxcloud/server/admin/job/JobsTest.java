@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.server.admin.api.AdminException;
 import io.cyxcloud.server.admin.api.Caller;
+import io.cyxcloud.server.admin.api.None;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -84,5 +88,42 @@ class JobsTest {
             var _ = jobs.find(user("a"), started.getFirst().id()).cancel();
             assertThat(end(jobs, started.getFirst()).state()).isEqualTo(JobApi.State.CANCELLED);
         }
+    }
+
+    @Test
+    void outputOfAnyLengthArrivesOnceAndInOrder() throws InterruptedException {
+        List<String> printed = IntStream.range(0, 100_000).mapToObj(i -> "line " + i).toList();
+        try (Jobs jobs = new Jobs()) {
+            String id =
+                    jobs.start(
+                                    user("a"),
+                                    JobApi.CANCEL,
+                                    "",
+                                    progress -> {
+                                        printed.forEach(progress::print);
+                                        return new Jobs.Outcome("", None.VALUE);
+                                    })
+                            .id();
+            assertThatThrownBy(
+                            () -> jobs.output(Caller.operator(), new JobApi.OutputRequest(id, 0)))
+                    .hasMessageContaining("only the caller");
+            List<String> read = new ArrayList<>();
+            JobApi.Output page;
+            do {
+                page = jobs.output(user("a"), new JobApi.OutputRequest(id, read.size()));
+                assertThat(String.join("", page.lines()).length()).isLessThan(JobOutput.CHARS_MAX);
+                read.addAll(page.lines());
+            } while (page.job().state() == JobApi.State.RUNNING);
+            assertThat(read).isEqualTo(printed);
+            assertThatThrownBy(() -> jobs.output(user("a"), new JobApi.OutputRequest(id, 0)))
+                    .hasMessageContaining("only once");
+        }
+    }
+
+    @Test
+    void unreadOutputStopsTheJob() {
+        JobOutput output = new JobOutput(Duration.ZERO);
+        output.print("x".repeat(JobOutput.CHARS_MAX));
+        assertThatThrownBy(() -> output.print("more")).hasMessageContaining("no longer reads");
     }
 }

@@ -1,4 +1,4 @@
-package io.cyxcloud.cli.objects;
+package io.cyxcloud.server.admin.erasure;
 
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.EventTail;
@@ -11,45 +11,48 @@ import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.client.ErasureClient;
 import io.cyxcloud.placement.client.SharedErasures;
+import io.cyxcloud.server.admin.api.AdminException;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.erasure.core.PendingErasures;
 import io.cyxcloud.server.error.OperatorException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
-/** Requests purges and follows their progress. Blocking and not thread-safe. */
+/** Requests purges and follows their progress. Blocking and thread-safe. */
 final class ErasureProgress implements AutoCloseable {
-    /** The exit status if the timeout passes first. The erasures continue. */
-    static final int TIMED_OUT = 3;
-
     private static final Duration QUERY_DEADLINE = Duration.ofSeconds(10);
-    private static final Duration POLL_EVERY = Duration.ofSeconds(1);
 
     private final CyxConfig config;
     private final ProcessContext context;
     private final EventLog log;
     private final ErasureClient metadata;
-    private final EventTail<PurgeEvent> events;
-    private PurgeState state = PurgeState.INITIAL;
 
     /** Does not own the context. */
     ErasureProgress(CyxConfig config, ProcessContext context) {
         this.config = config;
         this.context = context;
         this.log = context.foregroundLog();
-        this.events = new EventTail<>(context.kafka(), Topics.ERASURES, EventTail.From.BEGINNING);
         this.metadata = ProcessContext.erasures(config, QUERY_DEADLINE);
     }
 
+    /** Reads the topic from its start, because it may have been truncated since the last call. */
     PurgeState state() {
-        events.drain((at, _, event) -> state = state.apply(at.offset(), event));
-        return state;
+        AtomicReference<PurgeState> state = new AtomicReference<>(PurgeState.INITIAL);
+        EventTail<PurgeEvent> events =
+                new EventTail<>(context.kafka(), Topics.ERASURES, EventTail.From.BEGINNING);
+        try {
+            events.drain((at, _, event) ->
+                    state.updateAndGet(before -> before.apply(at.offset(), event)));
+        } finally {
+            events.closeIdle();
+        }
+        return Objects.requireNonNull(state.get());
     }
 
     /** Returns up to {@code countMax} pending erasures of each object partition. */
@@ -57,10 +60,10 @@ final class ErasureProgress implements AutoCloseable {
         return metadata.pending(log.partitionCount(Topics.OBJECT_COMMANDS), countMax, false);
     }
 
-    PendingErasures summary(List<ErasuresResponse> partitions) {
+    PendingErasures summary(List<ErasuresResponse> partitions, PurgeState state) {
         return PendingErasures.of(
                 partitions,
-                state(),
+                state,
                 config.log().erasureDeadline().toMillis(),
                 System.currentTimeMillis());
     }
@@ -91,58 +94,33 @@ final class ErasureProgress implements AutoCloseable {
         }
     }
 
-    /**
-     * Waits for the erasures and purge requests that are pending now, and prints each new cause of
-     * the wait. It keeps waiting while the metadata is unavailable.
-     *
-     * @param timeout null for none
-     * @return the exit status
-     */
-    int await(@Nullable Duration timeout, PrintWriter progress) throws InterruptedException {
-        long startNs = System.nanoTime();
-        long requestOffset = state().requestOffset();
-        List<ErasuresResponse> awaited = null;
-        String printed = "";
-        while (true) {
-            String cause;
-            try {
-                List<ErasuresResponse> now = pending(1);
-                awaited = awaited == null ? now : awaited;
-                PendingErasures summary = summary(now);
-                if (isComplete(awaited, now) && state.finishedOffset() >= requestOffset) {
-                    return 0;
-                }
-                cause =
-                        state.isRequested() && state.waitingFor().isEmpty()
-                                ? "a metadata instance with log.checkpoints=true to begin the purge"
-                                : summary.cause();
-            } catch (MetadataUnavailableException | KafkaException e) {
-                cause = "the metadata and the brokers to respond";
-            }
-            if (!cause.equals(printed)) {
-                progress.println("waiting for " + cause);
-                progress.flush();
-                printed = cause;
-            }
-            if (timeout != null && System.nanoTime() - startNs > timeout.toNanos()) {
-                progress.println(
-                        "not complete within the timeout; 'cyxcloud erasures wait' continues to wait");
-                progress.flush();
-                return TIMED_OUT;
-            }
-            Thread.sleep(POLL_EVERY);
+    ErasureApi.Completion completion(ErasureApi.Ticket given) {
+        List<ErasuresResponse> now = pending(1);
+        PurgeState state = state();
+        ErasureApi.Ticket ticket =
+                given.offsets().isEmpty()
+                        ? new ErasureApi.Ticket(
+                                now.stream().map(ErasuresResponse::lastOffset).toList(),
+                                state.requestOffset())
+                        : given;
+        if (ticket.offsets().size() != now.size()) {
+            throw AdminException.invalid("offsets: use the ticket of an earlier response");
         }
+        if (state.finishedOffset() >= ticket.purgeOffset()
+                && IntStream.range(0, now.size())
+                        .noneMatch(p -> now.get(p).hasPendingUpTo(ticket.offsets().get(p)))) {
+            return new ErasureApi.Completion(ticket, true, "");
+        }
+        return new ErasureApi.Completion(
+                ticket,
+                false,
+                state.isRequested() && state.waitingFor().isEmpty()
+                        ? "a metadata instance with log.checkpoints=true to begin the purge"
+                        : summary(now, state).cause());
     }
 
     @Override
     public void close() {
-        try (metadata) {
-            events.closeIdle();
-        }
-    }
-
-    private static boolean isComplete(List<ErasuresResponse> awaited, List<ErasuresResponse> now) {
-        return IntStream.range(0, now.size())
-                .noneMatch(p -> now.get(p).hasPendingUpTo(awaited.get(p).lastOffset()));
+        metadata.close();
     }
 }

@@ -1,4 +1,4 @@
-package io.cyxcloud.cli.objects;
+package io.cyxcloud.server.admin.object;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;

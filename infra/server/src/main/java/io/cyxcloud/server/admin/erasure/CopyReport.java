@@ -1,4 +1,4 @@
-package io.cyxcloud.cli.objects;
+package io.cyxcloud.server.admin.erasure;
 
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.SharedErasure;
@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param copies sorted by the erased object
  */
-record CopyReport(List<Copy> copies) {
+public record CopyReport(List<Copy> copies) {
     private static final int LINES_MAX = 20;
 
     /**
@@ -26,20 +27,20 @@ record CopyReport(List<Copy> copies) {
      *
      * @param historyUntil null if it exists; otherwise when it leaves the history, in ISO-8601
      */
-    record Copy(String erased, String copy, @Nullable String historyUntil) {}
+    public record Copy(String erased, String copy, @Nullable String historyUntil) {}
 
-    CopyReport {
+    public CopyReport {
         copies = List.copyOf(copies);
     }
 
     /** Looks up the bucket names. A deleted bucket is shown by its id. */
     static CopyReport of(List<SharedErasure> shared, Metadata metadata) {
-        Map<BucketId, String> names = new HashMap<>();
-        if (!shared.isEmpty()) {
-            metadata.bucketPages(new FindBuckets("", "", null, FindBuckets.COUNT_MAX))
-                    .flatMap(List::stream)
-                    .forEach(row -> names.put(row.bucket(), row.name()));
-        }
+        Map<BucketId, String> names =
+                bucketNames(
+                        metadata,
+                        shared.stream()
+                                .flatMap(one ->
+                                        Stream.of(one.erased().bucket(), one.holder().bucket())));
         return new CopyReport(
                 shared.stream()
                         .map(one ->
@@ -53,8 +54,28 @@ record CopyReport(List<Copy> copies) {
                         .toList());
     }
 
+    /** Returns the copies of one erased key. */
+    public CopyReport ofErased(String bucket, String key) {
+        return new CopyReport(
+                copies.stream().filter(one -> one.erased().equals(bucket + "/" + key)).toList());
+    }
+
+    /** Returns this report without the names of copies in other buckets. */
+    CopyReport limitedTo(String bucket) {
+        return new CopyReport(
+                copies.stream()
+                        .map(one ->
+                                one.copy().startsWith(bucket + "/")
+                                        ? one
+                                        : new Copy(
+                                                one.erased(),
+                                                "an object in another bucket",
+                                                one.historyUntil()))
+                        .toList());
+    }
+
     /** Returns the lines to print; none if there are no copies. */
-    List<String> lines() {
+    public List<String> lines() {
         List<String> lines = new ArrayList<>();
         for (Copy one : copies.subList(0, Math.min(LINES_MAX, copies.size()))) {
             lines.add(
@@ -72,9 +93,19 @@ record CopyReport(List<Copy> copies) {
         return lines;
     }
 
+    /** Returns the name of each bucket, or its id if it was deleted. */
+    static Map<BucketId, String> bucketNames(Metadata metadata, Stream<BucketId> buckets) {
+        Map<BucketId, String> names = new HashMap<>();
+        buckets.forEach(id -> names.put(id, id.value().toString()));
+        if (!names.isEmpty()) {
+            metadata.bucketPages(new FindBuckets("", "", null, FindBuckets.COUNT_MAX))
+                    .flatMap(List::stream)
+                    .forEach(row -> names.replace(row.bucket(), row.name()));
+        }
+        return names;
+    }
+
     private static String name(ObjectName object, Map<BucketId, String> names) {
-        return names.getOrDefault(object.bucket(), object.bucket().value().toString())
-                + "/"
-                + object.key();
+        return names.get(object.bucket()) + "/" + object.key();
     }
 }
