@@ -132,6 +132,9 @@
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-web</artifactId><version>${vertx.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-classes</artifactId><version>${tcnative.version}</version></dependency>
       <dependency>
+        <groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version>
+      </dependency>
+      <dependency>
         <groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><version>5.65.19</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>

@@ -6,7 +6,7 @@ import urllib.error
 import urllib.request
 
 from clientchecks import pages
-from clientchecks.harness import HOME, Failed, check, require, run, sha256, skip
+from clientchecks.harness import CYXCLOUD, HOME, Failed, check, require, run, sha256, skip
 from clientchecks.system.tools import REGION, can_mount, make_bucket, mounted, rclone_settings
 from clientchecks.testdata import BIG_MIB, PART_MIB
 
@@ -155,7 +155,7 @@ def javascript_checks(npm, endpoint, tree, big, work):
             run("node", os.path.join(home, "parquet.js"), "read", os.path.join(directory, "rows.parquet"))
 
     def console(file):
-        env = {"AWS_ENDPOINT_URL": endpoint, "CYX_CHROMIUM": shutil.which("chromium")}
+        env = {"AWS_ENDPOINT_URL": endpoint, "CYX_CHROMIUM": shutil.which("chromium"), "CYX_CLI": CYXCLOUD}
         env["CYX_PICTURES"] = os.environ.get("CYX_PICTURES", os.path.join(work, "pictures"))
         # The dot reporter prints the failures last, where the output is kept.
         run("node", "--test", "--test-reporter=dot", os.path.join(home, "console", file), env=env)

@@ -53,6 +53,8 @@ def isolate(route, work):
         os.environ.pop("AWS_CA_BUNDLE", None)  # rclone fails to start if this is set
     if route.console:
         os.environ["CYX_CONSOLE"] = route.console
+    if route.data and os.environ.get("CYX_LONG"):
+        os.environ["CYX_DATA"] = route.data  # for the bucket with a million keys
     os.environ.update(route.keys)
     os.environ["AWS_DEFAULT_REGION"] = REGION
     os.environ["AWS_CONFIG_FILE"] = os.path.join(work, "aws-config")

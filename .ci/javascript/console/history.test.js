@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { as, createBucket, createUser, read, root, s3 } from './harness.js';
+import { as, createBucket, createUser, eventually, read, root, s3 } from './harness.js';
 
 const restoreFirst = 'Restore ' + createHash('md5').update('first').digest('hex');
 
@@ -44,4 +44,98 @@ test('a user restores only the keys that it may write', async () => {
   });
   assert.equal(await read(Bucket, 'mine'), 'first');
   assert.equal(await read(Bucket, 'other'), 'second');
+});
+
+const keysOf = async (Bucket) => (await s3.listObjectsV2({ Bucket })).Contents.map((one) => one.Key);
+
+async function administratorOf(Bucket) {
+  const arn = 'arn:aws:s3:::' + Bucket;
+  return createUser('alice', [{ Effect: 'Allow', Action: ['s3:*', 'cyx:*'], Resource: [arn, arn + '/*'] }]);
+}
+
+for (const [name, userOf] of [['root', () => root], ['a user', administratorOf]]) {
+  test(`${name} finds a mistake on the timeline, and restores a prefix and then the bucket`, async () => {
+    const Bucket = await createBucket('reports');
+    const user = await userOf(Bucket);
+    const keys = ['2026/q1.pdf', '2026/q2.pdf', '2026/q3.pdf', 'budget.xlsx', 'notes.txt'];
+    for (const Key of keys) await s3.putObject({ Bucket, Key, Body: Key.repeat(300) });
+    await as(user, async (tab) => {
+      await s3.deleteObjects({ Bucket, Delete: { Objects: keys.slice(0, 4).map((Key) => ({ Key })) } });
+      await s3.putObject({ Bucket, Key: 'notes.txt', Body: 'overwritten' });
+      await s3.putObject({ Bucket, Key: 'summary.txt', Body: 'new' });
+      await eventually(async () => {
+        await tab.open('history', { bucket: Bucket }); // Events follow their commands.
+        assert.ok(await tab.has('Compare', 'deleted 4 objects'));
+      });
+      assert.equal(await tab.has('Compare', 'another user'), user !== root);
+      await tab.click('Compare', 'deleted 4 objects');
+      await tab.find('Restore budget.xlsx', 'deleted');
+      assert.equal(await tab.has('summary.txt'), false);
+      const before = await tab.value('From');
+      await (await tab.find('To slider')).press('End');
+      await tab.find('summary.txt', 'added');
+      await tab.find('notes.txt', 'changed');
+      if (user === root) await tab.checkAccessibility('history-diff');
+
+      const { x, y, width } = await (await tab.page.$('.u-over')).boundingBox();
+      await tab.page.mouse.move(x + 2, y + 20);
+      await tab.page.mouse.down();
+      await tab.page.mouse.move(x + width - 2, y + 20, { steps: 4 });
+      await tab.page.mouse.up();
+      await tab.find('notes.txt', 'added');
+
+      await tab.open('history', { bucket: Bucket, prefix: '2026/' });
+      await tab.click('Restore to before', 'deleted 3 objects');
+      await tab.see('3 keys to change');
+      assert.deepEqual(await keysOf(Bucket), ['notes.txt', 'summary.txt']);
+      await tab.submit('Restore now');
+      await tab.see('Restored 3 keys');
+      assert.deepEqual(await keysOf(Bucket), [...keys.slice(0, 3), 'notes.txt', 'summary.txt']);
+
+      await tab.open('history', { bucket: Bucket });
+      await tab.fill('From', before);
+      await tab.click('Restore to the From moment');
+      await tab.submit('Restore now');
+      await tab.open('jobs');
+      await eventually(async () => assert.deepEqual(await keysOf(Bucket), keys));
+      for (const key of keys) await eventually(async () => assert.equal(await read(Bucket, key), key.repeat(300)));
+      await tab.see(`Restore ${Bucket}/2026/`);
+      if (user === root) await tab.checkAccessibility('jobs');
+    });
+  });
+
+  test(`${name} restores a version of a deleted object with one click`, async () => {
+    const Bucket = await createBucket('versions');
+    await s3.putBucketVersioning({ Bucket, VersioningConfiguration: { Status: 'Enabled' } });
+    const { VersionId } = await s3.putObject({ Bucket, Key: 'a b', Body: 'first', StorageClass: 'STANDARD_IA' });
+    await s3.deleteObject({ Bucket, Key: 'a b' });
+    await as(await userOf(Bucket), async (tab) => {
+      await tab.open('object', { bucket: Bucket, key: 'a b' });
+      await tab.click('Restore version ' + VersionId);
+      await tab.see('Restored the version');
+    });
+    assert.equal(await read(Bucket, 'a b'), 'first');
+    assert.equal((await s3.headObject({ Bucket, Key: 'a b' })).StorageClass, 'STANDARD_IA');
+  });
+}
+
+test('root erases a key, which a user without the action cannot', async () => {
+  const Bucket = await createBucket('people');
+  await overwrite(Bucket, 'passport');
+  await as(await administratorOf(Bucket), async (tab) => {
+    await tab.open('history', { bucket: Bucket, key: 'passport' });
+    assert.equal(await tab.has('Erase'), false);
+  });
+  await as(root, async (tab) => {
+    await tab.open('history', { bucket: Bucket, key: 'passport' });
+    await tab.click('Erase');
+    await tab.fill('Reason', 'case 92');
+    await tab.fill('Type erase to confirm', 'erase');
+    await tab.submit('Erase');
+    await assert.rejects(read(Bucket, 'passport'), { name: 'NoSuchKey' });
+    await tab.open('erasures');
+    await tab.see(`${Bucket}/passport`);
+    await tab.see('case 92 (root)');
+    await tab.checkAccessibility('erasures');
+  });
 });

@@ -18,6 +18,8 @@ export const SECTIONS = [
   {
     title: 'History', key: 'h', pages: [
       {path: 'history', module: 'history/history.js', name: 'history', tab: 'History', needs: 'getHistoryWindow'},
+      {path: 'erasures', module: 'history/erasures.js', name: 'erasures', tab: 'Erasures', needs: 'listErasures'},
+      {path: 'jobs', module: 'history/jobs.js', name: 'jobs', tab: 'Jobs', needs: 'listJobs'},
     ],
   },
   {
@@ -33,7 +35,10 @@ export const SECTIONS = [
   },
   {
     title: 'Cluster', key: 'o', pages: [
-      // cluster
+      {path: 'overview', module: 'cluster/overview.js', name: 'overview', tab: 'Overview', needs: 'getStatus', moment: true},
+      {path: 'disks', module: 'cluster/disks.js', name: 'disks', tab: 'Disks and hosts', needs: 'getStatus'},
+      {path: 'capacity', module: 'cluster/capacity.js', name: 'capacity', tab: 'Capacity', needs: 'getCapacityForecast'},
+      {path: 'background', module: 'cluster/background.js', name: 'background', tab: 'Background work', needs: 'getStatus'},
     ],
   },
   {

@@ -1,7 +1,8 @@
 // Components that all pages share: headings, tables, forms, dialogs and notices.
-import {el, explain, get, post, problem} from './page.js';
+import {el, every, explain, get, post, problem} from './page.js';
 
 const TOAST_MS = 6000;
+const LIVE_MS = 2000;
 let lastId = 0;
 
 export const newId = () => 'id-' + ++lastId;
@@ -25,16 +26,48 @@ export const empty = (text, ...controls) => el('div', {class: 'empty'}, el('p', 
 /** Returns an element that shows the loading state, then the result of `load` or its error. It has a method `reload`. */
 export function lazy(load) {
   const element = el('div', {}, loading());
+  let latest;
   element.reload = async () => {
+    const turn = latest = {};
+    let content;
     try {
-      element.replaceChildren(el('div', {}, await load()));
+      content = el('div', {}, await load());
     } catch (failure) {
-      if (failure.name !== 'AbortError') element.replaceChildren(problem(failure, element.reload));
+      if (failure.name === 'AbortError') return;
+      content = problem(failure, element.reload);
     }
+    if (turn === latest) element.replaceChildren(content); // A slow response must not replace a newer one.
   };
   element.reload();
   return element;
 }
+
+/** Replaces an element's content if it differs, and keeps the focus and the tables' scroll positions. */
+export function update(element, content) {
+  const next = el('div', {}, content);
+  if (next.isEqualNode(element.firstChild)) return;
+  const name = control => control.dataset.key ?? control.getAttribute('aria-label') ?? control.textContent;
+  const focused = element.contains(document.activeElement) && name(document.activeElement);
+  const offsets = [...element.querySelectorAll('.scroll')].map(region => region.scrollLeft);
+  element.replaceChildren(next);
+  element.querySelectorAll('.scroll').forEach((region, index) => (region.scrollLeft = offsets[index] ?? 0));
+  [...element.querySelectorAll('a, button, [tabindex]')].find(control => name(control) === focused)?.focus({preventScroll: true});
+}
+
+/** Like `lazy`, but loads again until the signal is aborted. It stays unchanged while one of its buttons is in use. */
+export function live(load, signal) {
+  const element = el('div', {}, loading());
+  const reload = async () => {
+    const content = await load().catch(failure => problem(failure, reload));
+    if (!element.querySelector('[aria-busy], button:active')) update(element, content);
+  };
+  every(LIVE_MS, reload, signal);
+  return element;
+}
+
+/** Returns a key figure. The kind is empty, `warn` or `bad`. */
+export const figure = (label, value, detail = '', kind = '') => el('div', {class: 'figure ' + kind},
+  el('span', {class: 'label'}, label), el('strong', {}, value), el('span', {class: 'detail'}, detail));
 
 /** Shows a notice. A failure stays until it is dismissed. */
 export function toast(textOrFailure) {

@@ -12,6 +12,11 @@ const RESTATED_HEADERS = [
   'x-amz-server-side-encryption-aws-kms-key-id', 'x-amz-server-side-encryption-bucket-key-enabled',
 ];
 
+/** Returns the headers that give a copy the class and the encryption of its source. */
+export const restatedHeaders = head => Object.fromEntries(RESTATED_HEADERS.filter(name => head.has(name)).map(name => [name, head.get(name)]));
+
+export const copySource = (bucket, key) => `/${bucket}/${encodeURIComponent(key)}`;
+
 /** Browsers represent a header value with one character per byte. */
 export const toOctets = value => String.fromCharCode(...new TextEncoder().encode(value));
 
@@ -73,7 +78,7 @@ const holdHeaders = hold => text(hold, 'Status') === 'ON' ? {'x-amz-object-lock-
  * user may not read, and that the copy would therefore lose. Tags, annotations and the checksum are copied by default.
  */
 export async function settingsToKeep({bucket, key}, head) {
-  const headers = Object.fromEntries(RESTATED_HEADERS.filter(name => head.has(name)).map(name => [name, head.get(name)]));
+  const headers = restatedHeaders(head);
   const unreadable = [];
   for (const [name, label, toHeaders] of [
     ['acl', 'ACL', grantHeaders], ['retention', 'retention', retentionHeaders], ['legal-hold', 'legal hold', holdHeaders],
@@ -93,7 +98,7 @@ export async function settingsToKeep({bucket, key}, head) {
 export function rewrite({bucket, key}, etag, headers) {
   return s3Xml('PUT', {bucket, key, headers: {
     ...headers,
-    'x-amz-copy-source': `/${bucket}/${encodeURIComponent(key)}`,
+    'x-amz-copy-source': copySource(bucket, key),
     'x-amz-copy-source-if-match': etag,
     'If-Match': etag,
     'x-amz-metadata-directive': 'REPLACE',

@@ -1,10 +1,11 @@
 // The card that lists the versions of a key.
 import {bytes, card, el, go, href, time} from '../page.js';
-import {s3} from '../s3.js';
+import {s3, s3Xml} from '../s3.js';
 import {actions, button, confirm, table, toast} from '../ui.js';
 import {listVersions} from './listing.js';
 import {downloadLink} from './names.js';
 import {ifAllowed, note} from './properties.js';
+import {COPY_BYTES_MAX, copySource, restatedHeaders} from './rewrite.js';
 
 const PAGE_VERSIONS = 20;
 const ID_CHARS = 12;
@@ -17,6 +18,15 @@ async function deleteVersion({bucket, key}, {id, deleteMarker, modifiedMs}) {
   go('object', {bucket, key});
 }
 
+/** Copies a version over the current one, which a bucket keeps as a version or in its history. */
+async function restoreVersion({bucket, key}, {id, sizeBytes, modifiedMs}) {
+  if (sizeBytes > COPY_BYTES_MAX) throw new Error('A copy takes up to 5 GiB. Restore this version from History, or delete the newer versions.');
+  const {headers} = await s3('HEAD', {bucket, key, query: {versionId: id}});
+  await s3Xml('PUT', {bucket, key, headers: {...restatedHeaders(headers), 'x-amz-copy-source': `${copySource(bucket, key)}?versionId=${id}`}});
+  toast(`Restored the version of ${time(modifiedMs)}.`);
+  go('object', {bucket, key});
+}
+
 export function versionsCard({bucket, key, version}) {
   const markers = [null];
   const columns = [
@@ -26,6 +36,7 @@ export function versionsCard({bucket, key, version}) {
     {title: 'Size', right: true, cell: row => (row.deleteMarker ? 'delete marker' : bytes(row.sizeBytes))},
     {title: 'Actions', unseen: true, cell: row => actions(
       !row.deleteMarker && downloadLink({bucket, key, version: row.id}, {'aria-label': 'Download version ' + row.id}),
+      !row.deleteMarker && !row.latest && button('Restore', () => restoreVersion({bucket, key}, row), {'aria-label': 'Restore version ' + row.id}),
       button('Delete', () => deleteVersion({bucket, key}, row), {class: 'danger', 'aria-label': 'Delete version ' + row.id}))},
   ];
   const turn = (label, change) => button(label, async () => {
