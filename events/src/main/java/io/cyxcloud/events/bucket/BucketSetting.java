@@ -24,7 +24,9 @@ public enum BucketSetting {
     QUOTA,
     INVENTORY,
     /** The name of a storage class, in UTF-8. */
-    DEFAULT_STORAGE_CLASS;
+    DEFAULT_STORAGE_CLASS,
+    /** The state of the latest migration into the bucket, in JSON. Not an S3 setting. */
+    MIGRATION;
 
     /** Maximum document size. S3's largest document, a lifecycle with 1,000 rules, fits. */
     public static final int DOCUMENT_BYTES_MAX = 256 << 10;

@@ -1,5 +1,6 @@
 package io.cyxcloud.events.object;
 
+import io.cyxcloud.events.value.VersionName;
 import org.jspecify.annotations.Nullable;
 
 /** A precondition on the current version that a write must satisfy. */
@@ -26,4 +27,17 @@ public sealed interface WriteCondition {
      * @param etag ETag without quotes; {@code *} matches any
      */
     record IfEtag(String etag) implements WriteCondition {}
+
+    /**
+     * An import from another store, which keeps the command's time and gets no default retention.
+     * It must directly follow a given version, so it is neither applied twice nor on top of a
+     * concurrent write.
+     *
+     * @param after the key's newest version or delete marker; null if it must have none
+     * @param afterEtag that version's ETag, because a null version is replaced under its name;
+     *     empty for a delete marker
+     * @param etag the ETag of the new version, without quotes; null for the computed one
+     */
+    record Imported(@Nullable VersionName after, String afterEtag, @Nullable String etag)
+            implements WriteCondition {}
 }

@@ -15,6 +15,7 @@ import io.cyxcloud.cli.log.QuarantineCommand;
 import io.cyxcloud.cli.log.ReplayCommand;
 import io.cyxcloud.cli.log.SchemasCommand;
 import io.cyxcloud.cli.log.StateCommand;
+import io.cyxcloud.cli.migrate.MigrateCommand;
 import io.cyxcloud.cli.nodes.JoinTokenCommand;
 import io.cyxcloud.cli.nodes.MachineCommand;
 import io.cyxcloud.cli.nodes.NodeCommand;
@@ -122,6 +123,7 @@ public final class CyxCloud {
                     MakeBucketCommand.class,
                     CopyCommand.class,
                     MirrorCommand.class,
+                    MigrateCommand.class,
                     RemoveCommand.class,
                     RemoveBucketCommand.class,
                     MoveCommand.class,

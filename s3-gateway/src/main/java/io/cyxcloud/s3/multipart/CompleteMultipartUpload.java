@@ -22,6 +22,7 @@ import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
 import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.ImportHeaders;
 import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Parameters;
 import io.cyxcloud.s3.request.Reply;
@@ -49,7 +50,8 @@ public final class CompleteMultipartUpload implements OperationHandler {
     @Override
     public Reply handle(S3Call call) throws IOException {
         UploadId upload = Parameters.uploadId(call.query());
-        WriteCondition condition = Parameters.writeCondition(call.headers());
+        WriteCondition condition =
+                ImportHeaders.condition(call, Parameters.writeCondition(call.headers()));
         BucketId bucket = call.bucket();
         XmlElement request =
                 XmlElement.parse(
@@ -91,7 +93,7 @@ public final class CompleteMultipartUpload implements OperationHandler {
                                 upload.version(),
                                 listed,
                                 condition,
-                                backend.nowMs().getAsLong(),
+                                ImportHeaders.modifiedMs(call),
                                 expected));
         ObjectReply.ObjectWritten written = written(call, bucket, upload, listed, reply);
         if (template == null) {

@@ -5,6 +5,7 @@ import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.s3.lock.core.LockParser;
 import io.cyxcloud.s3.protocol.core.ObjectNames;
 import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.ImportHeaders;
 import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Parameters;
 import io.cyxcloud.s3.request.Reply;
@@ -27,9 +28,11 @@ public final class DeleteObject implements OperationHandler {
                                         backend.commandId(),
                                         call.bucket(),
                                         call.key(),
-                                        Parameters.deleteCondition(
-                                                call.headers().first("if-match")),
-                                        backend.nowMs().getAsLong(),
+                                        ImportHeaders.condition(
+                                                call,
+                                                Parameters.deleteCondition(
+                                                        call.headers().first("if-match"))),
+                                        ImportHeaders.modifiedMs(call),
                                         VersionParameter.of(call.query()),
                                         LockParser.bypassesGovernance(call.headers()))));
         Map<String, String> headers = new TreeMap<>(VersionParameter.header(accepted.name()));

@@ -26,7 +26,7 @@ record KnownDigests(ObjectVersion version, long offset, long length) {
      * value that depends only on the version's ETag and the range.
      */
     String etag() {
-        if (isWhole() && !version.etag().contains("-")) {
+        if (isWhole() && version.etag().matches("[0-9a-f]{32}")) {
             return version.etag();
         }
         PartRun run = parts();

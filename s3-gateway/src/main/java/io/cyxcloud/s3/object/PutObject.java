@@ -16,6 +16,7 @@ import io.cyxcloud.s3.protocol.core.ObjectHeaders;
 import io.cyxcloud.s3.protocol.core.ObjectNames;
 import io.cyxcloud.s3.protocol.core.Operation;
 import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.ImportHeaders;
 import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Parameters;
 import io.cyxcloud.s3.request.Reply;
@@ -33,7 +34,8 @@ public final class PutObject implements OperationHandler {
     public Reply handle(S3Call call) throws IOException {
         ObjectNames.checkKey(call.key());
         String storageClass = call.storageClass();
-        WriteCondition condition = Parameters.writeCondition(call.headers());
+        WriteCondition condition =
+                ImportHeaders.condition(call, Parameters.writeCondition(call.headers()));
         ObjectHeaders meta = ObjectHeaders.of(call.headers());
         WriteExtras extras = WriteExtras.of(call);
         BodyEncryption key = BodyEncryption.ofNew(call);
@@ -58,7 +60,7 @@ public final class PutObject implements OperationHandler {
                         backend.versionId(),
                         upload.lengthBytes(),
                         digests.md5(),
-                        backend.nowMs().getAsLong(),
+                        ImportHeaders.modifiedMs(call),
                         storageClass,
                         meta.system(),
                         meta.user(),

@@ -270,6 +270,9 @@ public final class RequiredPermissions {
         if (headers.has(LockParser.HOLD_HEADER)) {
             required.addAll(all(Action.PUT_OBJECT_LEGAL_HOLD));
         }
+        if (ImportHeaders.areGiven(head.headers())) {
+            required.addAll(all(Action.IMPORT_OBJECT));
+        }
         String ifNoneMatch = headers.first("if-none-match");
         if (headers.has("if-match") || (ifNoneMatch != null && !ifNoneMatch.equals("*"))) {
             required.addAll(all(Action.GET_OBJECT)); // the outcome reveals the object's ETag
@@ -280,6 +283,9 @@ public final class RequiredPermissions {
     private List<RequiredPermission> forDelete() {
         List<RequiredPermission> required =
                 withGovernanceBypass(byVersion(Action.DELETE_OBJECT, Action.DELETE_OBJECT_VERSION));
+        if (ImportHeaders.areGiven(head.headers())) {
+            required.addAll(all(Action.IMPORT_OBJECT));
+        }
         if (head.headers().has("if-match")) {
             required.addAll(all(Action.GET_OBJECT));
         }

@@ -2,14 +2,12 @@ package io.cyxcloud.cli.objects;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cyxcloud.cli.options.AdminJobs;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.placement.restore.PointInTimeRestore.Outcome;
-import io.cyxcloud.server.admin.api.Documents;
 import io.cyxcloud.server.admin.history.HistoryApi;
 import io.cyxcloud.server.admin.job.JobApi;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -45,16 +43,7 @@ final class RewindReport {
     }
 
     void print(JobApi.Output output) {
-        for (String line : output.lines()) {
-            try {
-                step(
-                        Documents.fromResponse(
-                                HistoryApi.RestoreStep.class,
-                                line.getBytes(StandardCharsets.UTF_8)));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
+        output.lines().forEach(line -> step(AdminJobs.parse(line, HistoryApi.RestoreStep.class)));
         keysScanned(output.job().done());
     }
 
@@ -73,8 +62,13 @@ final class RewindReport {
         } else {
             out.println(
                     step.outcome() == Outcome.PLANNED || step.outcome() == Outcome.MADE
-                            ? action + " " + escape(step.key())
-                            : "NOT " + action + " " + escape(step.key()) + ": " + step.detail());
+                            ? action + " " + Terminal.escape(step.key())
+                            : "NOT "
+                                    + action
+                                    + " "
+                                    + Terminal.escape(step.key())
+                                    + ": "
+                                    + step.detail());
         }
     }
 
@@ -120,22 +114,6 @@ final class RewindReport {
 
     private long count(Outcome outcome) {
         return counts.getOrDefault(outcome, 0L);
-    }
-
-    /** Escapes control characters so that a key always occupies one line. */
-    private static String escape(String key) {
-        StringBuilder escape = new StringBuilder(key.length());
-        key.codePoints()
-                .forEach(point -> {
-                    if (point == '\\') {
-                        escape.append("\\\\");
-                    } else if (Character.isISOControl(point)) {
-                        escape.append("\\u%04x".formatted(point));
-                    } else {
-                        escape.appendCodePoint(point);
-                    }
-                });
-        return escape.toString();
     }
 
     private static String name(Outcome outcome) {

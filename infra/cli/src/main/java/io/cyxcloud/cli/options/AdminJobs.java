@@ -7,6 +7,8 @@ import io.cyxcloud.server.admin.api.Endpoint;
 import io.cyxcloud.server.admin.job.JobApi;
 import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -34,22 +36,42 @@ public final class AdminJobs {
             Consumer<JobApi.Output> onOutput)
             throws IOException, InterruptedException {
         try (AdminClient client = admin.open(endpoint.id())) {
-            String id = client.call(endpoint, request).id();
-            Thread hook = new Thread(() -> cancel(client, id), "cancel-job");
-            Runtime.getRuntime().addShutdownHook(hook);
-            try {
-                JobApi.Job job = follow(client, id, onOutput);
-                if (job.state() != JobApi.State.SUCCEEDED) {
-                    throw new OperatorException(job.message());
-                }
-                return Documents.fromResponse(result, Json.MAPPER.writeValueAsBytes(job.result()));
-            } finally {
-                try {
-                    Runtime.getRuntime().removeShutdownHook(hook);
-                } catch (IllegalStateException e) {
-                    hook.join(); // The process is stopping, and the hook needs the client.
-                }
+            return run(client, endpoint, request, result, onOutput);
+        }
+    }
+
+    /** Runs a job in the same way, on an open client. */
+    public static <Q extends Record, R> R run(
+            AdminClient client,
+            Endpoint<Q, JobApi.Job> endpoint,
+            Q request,
+            Class<R> result,
+            Consumer<JobApi.Output> onOutput)
+            throws IOException, InterruptedException {
+        String id = client.call(endpoint, request).id();
+        Thread hook = new Thread(() -> cancel(client, id), "cancel-job");
+        Runtime.getRuntime().addShutdownHook(hook);
+        try {
+            JobApi.Job job = follow(client, id, onOutput);
+            if (job.state() != JobApi.State.SUCCEEDED) {
+                throw new OperatorException(job.message());
             }
+            return Documents.fromResponse(result, Json.MAPPER.writeValueAsBytes(job.result()));
+        } finally {
+            try {
+                Runtime.getRuntime().removeShutdownHook(hook);
+            } catch (IllegalStateException e) {
+                hook.join(); // The process is stopping, and the hook needs the client.
+            }
+        }
+    }
+
+    /** Parses a line of JSON from a job's output. */
+    public static <T> T parse(String line, Class<T> type) {
+        try {
+            return Documents.fromResponse(type, line.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -30,7 +30,15 @@ public final class AdminOptions {
         if (remote.isEmpty()) {
             return AdminService.local(cluster.load(command));
         }
-        S3Connection connection = remote.get();
+        return connect(remote.get());
+    }
+
+    /** Opens a client of a running console, also for a local cluster. The caller must close it. */
+    public AdminClient openConsole() throws InterruptedException {
+        return connect(aws.connection(cluster));
+    }
+
+    private static AdminClient connect(S3Connection connection) throws InterruptedException {
         return HttpAdminClient.connect(
                 connection.endpoint(),
                 connection.sslContext(),

@@ -1,7 +1,11 @@
 package io.cyxcloud.cli.options;
 
+import io.cyxcloud.cli.dev.DevPorts;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.run.LocalServer;
+import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.tools.transfer.S3Connection;
+import io.cyxcloud.tools.transfer.S3Endpoint;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -66,5 +70,34 @@ final class AwsOptions {
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.remove("AWS_PROFILE");
         return new AwsSettings(given(), environment).connection(gateway, root);
+    }
+
+    /** Returns the selected endpoint, or else the local cluster's with its root key. */
+    S3Connection connection(BrokerOptions cluster) {
+        return remote(cluster, System.getenv()).orElseGet(() -> rootOf(cluster));
+    }
+
+    private S3Connection rootOf(BrokerOptions cluster) {
+        Optional<LocalServer> server = cluster.server();
+        return server.isPresent()
+                ? local(
+                        URI.create(server.get().info().endpoint()),
+                        keyIn(server.get().run().credentials()))
+                : local(
+                        URI.create("http://127.0.0.1:" + devCluster(cluster).gateway()),
+                        keyIn(cluster.data().resolve("credentials")));
+    }
+
+    private static DevPorts devCluster(BrokerOptions cluster) {
+        return DevPorts.read(cluster.data())
+                .orElseThrow(() ->
+                        new OperatorException(
+                                "no endpoint specified: set --endpoint or AWS_ENDPOINT_URL, or use"
+                                        + " --data for a local cluster"));
+    }
+
+    private static AwsCredentialsProvider keyIn(Path file) {
+        RootCredentials root = RootCredentials.read(file);
+        return S3Endpoint.keyPair(root.accessKey(), root.secret());
     }
 }

@@ -128,13 +128,15 @@ final class AwsSettings {
                         .or(() -> property("region"))
                         .orElse(DEFAULT_REGION),
                 credentials,
-                Optional.ofNullable(given.caBundle())
-                        .or(() ->
-                                variable("AWS_CA_BUNDLE")
-                                        .or(() -> property("ca_bundle"))
-                                        .map(this::expand))
-                        .map(S3Connection::readAuthorities)
-                        .orElse(null));
+                caBundle().map(S3Connection::readAuthorities).orElse(null));
+    }
+
+    Optional<Path> caBundle() {
+        return Optional.ofNullable(given.caBundle())
+                .or(() ->
+                        variable("AWS_CA_BUNDLE")
+                                .or(() -> property("ca_bundle"))
+                                .map(this::expand));
     }
 
     private AwsCredentials resolve(AwsCredentialsProvider provider, URI endpoint) {

@@ -1,8 +1,6 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.cli.dev.DevPorts;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.machine.run.LocalServer;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.roles.EmbeddedGateway;
 import io.cyxcloud.tools.transfer.S3Connection;
@@ -12,13 +10,10 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.file.Path;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 
 /** Options that select the S3 endpoint and the credentials for a command. */
 public final class EndpointOptions {
@@ -47,18 +42,7 @@ public final class EndpointOptions {
         if (direct) {
             throw new OperatorException("this command needs a gateway's address: omit --direct");
         }
-        return aws.remote(cluster, System.getenv()).orElseGet(this::local);
-    }
-
-    private S3Connection local() {
-        Optional<LocalServer> server = cluster.server();
-        return server.isPresent()
-                ? aws.local(
-                        URI.create(server.get().info().endpoint()),
-                        keyIn(server.get().run().credentials()))
-                : aws.local(
-                        URI.create("http://127.0.0.1:" + devCluster().gateway()),
-                        keyIn(cluster.data().resolve("credentials")));
+        return aws.connection(cluster);
     }
 
     /**
@@ -108,18 +92,5 @@ public final class EndpointOptions {
                     endpoint,
                     e);
         }
-    }
-
-    private DevPorts devCluster() {
-        return DevPorts.read(cluster.data())
-                .orElseThrow(() ->
-                        new OperatorException(
-                                "no endpoint specified: set --endpoint or AWS_ENDPOINT_URL, or use"
-                                        + " --data for a local cluster, or --direct"));
-    }
-
-    private static AwsCredentialsProvider keyIn(Path file) {
-        RootCredentials root = RootCredentials.read(file);
-        return S3Endpoint.keyPair(root.accessKey(), root.secret());
     }
 }

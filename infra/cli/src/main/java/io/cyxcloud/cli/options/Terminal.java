@@ -61,4 +61,20 @@ public final class Terminal {
         out.println(json ? EventJson.render(result) : result);
         out.flush();
     }
+
+    /** Escapes control characters so that a key always occupies one line. */
+    public static String escape(String key) {
+        StringBuilder escape = new StringBuilder(key.length());
+        key.codePoints()
+                .forEach(point -> {
+                    if (point == '\\') {
+                        escape.append("\\\\");
+                    } else if (Character.isISOControl(point)) {
+                        escape.append("\\u%04x".formatted(point));
+                    } else {
+                        escape.appendCodePoint(point);
+                    }
+                });
+        return escape.toString();
+    }
 }

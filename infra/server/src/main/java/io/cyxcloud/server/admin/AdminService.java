@@ -15,6 +15,7 @@ import io.cyxcloud.server.admin.history.HistoryRoutes;
 import io.cyxcloud.server.admin.identity.IdentityRoutes;
 import io.cyxcloud.server.admin.job.Jobs;
 import io.cyxcloud.server.admin.keys.KeyRoutes;
+import io.cyxcloud.server.admin.migration.MigrationRoutes;
 import io.cyxcloud.server.admin.notification.NotificationApi;
 import io.cyxcloud.server.admin.object.ObjectRoutes;
 import io.cyxcloud.server.admin.share.ShareRoutes;
@@ -59,6 +60,7 @@ public final class AdminService {
                         HistoryRoutes.of(cluster),
                         ObjectRoutes.of(cluster),
                         ErasureRoutes.of(cluster),
+                        MigrationRoutes.of(cluster),
                         ShareRoutes.of(cluster),
                         KeyRoutes.of(cluster),
                         EventRoutes.of(cluster),

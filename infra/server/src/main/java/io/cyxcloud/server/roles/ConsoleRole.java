@@ -2,6 +2,7 @@ package io.cyxcloud.server.roles;
 
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.RequestSigner;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.identity.IdentityFollower;
 import io.cyxcloud.s3.identity.SessionTokens;
@@ -22,13 +23,18 @@ import io.cyxcloud.server.console.http.S3Proxy;
 import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.metrics.ClusterMeters;
+import io.cyxcloud.server.metrics.MigrationMeters;
+import io.cyxcloud.server.migration.MigrationStore;
+import io.cyxcloud.server.migration.MigrationWorker;
 import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.server.s3client.http.RawS3Client;
 import io.cyxcloud.server.schemas.http.RegistryRoutes;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Starts the web console and the admin API. */
 final class ConsoleRole {
@@ -60,6 +66,21 @@ final class ConsoleRole {
             parts.add(new IdentityFollower(context.kafka(), credentials));
             GatewayConfig.Tls tls = GatewayRole.tls(config.gateway());
             var _ = ConsoleSection.publicEndpoint(config, null); // rejects an invalid setting now
+            MigrationStore migrations = new MigrationStore(cluster.metadata(), secrets);
+            MigrationMeters copied = new MigrationMeters(parts.add(context.meters()));
+            RequestSigner signer =
+                    new RequestSigner(
+                            root.accessKey(), root.secret(), null, config.gateway().region(), "s3");
+            Supplier<RawS3Client> gateway =
+                    () ->
+                            RawS3Client.ofGateway(
+                                    ConsoleSection.gateway(config),
+                                    signer,
+                                    tls == null ? null : tls.certificate());
+            var _ =
+                    cluster.shared(
+                            MigrationWorker.class,
+                            () -> new MigrationWorker(migrations, gateway, copied::add));
             List<ConsoleExtension> extensions = new ArrayList<>();
             extensions.add(
                     new S3Proxy(

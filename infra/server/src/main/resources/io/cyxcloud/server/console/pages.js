@@ -10,6 +10,7 @@ export const SECTIONS = [
   {
     title: 'Buckets', key: 'b', pages: [
       {path: 'buckets', module: 'buckets/list.js', name: 'buckets', tab: 'Buckets'},
+      {path: 'migrations', module: 'buckets/migrations.js', name: 'migrations', tab: 'Migrations', needs: 'listMigrations'},
       {path: 'bucket', module: 'buckets/settings.js', name: 'settings'},
       {path: 'objects', module: 'objects/browse.js', name: 'objects'},
       {path: 'object', module: 'objects/object.js', name: 'object'},

@@ -85,8 +85,12 @@ final class ObjectApi {
                     x-amz-source-expected-bucket-owner
                     """);
 
+    private static final String IMPORT_MARKER = "x-cyx-import-after x-cyx-import-time";
+    private static final String IMPORT = IMPORT_MARKER + " x-cyx-import-etag";
+
     private static final Members PUT =
             NEW_OBJECT
+                    .implemented(IMPORT)
                     .and(WRITE)
                     .and(CONDITIONAL)
                     .ignoredIf(
@@ -117,6 +121,7 @@ final class ObjectApi {
 
     private static final Members DELETE =
             VERSION.and(BYPASS)
+                    .implemented(IMPORT_MARKER)
                     .implemented("if-match*")
                     .rejected("x-amz-mfa", MFA_REASON)
                     .rejected(
@@ -134,6 +139,7 @@ final class ObjectApi {
 
     private static final Members COMPLETE =
             PART.and(BODY)
+                    .implemented(IMPORT)
                     .and(CHECKSUM_VALUES)
                     .and(CONDITIONAL)
                     .implemented("x-amz-checksum-type x-amz-mp-object-size")

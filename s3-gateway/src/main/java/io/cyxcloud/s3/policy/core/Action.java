@@ -125,7 +125,9 @@ public enum Action {
     /** Reading an object as of a past time. */
     GET_OBJECT_AS_OF(Action.EXTENSION, "GetObjectAsOf", true),
     /** Listing a bucket as of a past time. */
-    LIST_BUCKET_AS_OF(Action.EXTENSION, "ListBucketAsOf", false);
+    LIST_BUCKET_AS_OF(Action.EXTENSION, "ListBucketAsOf", false),
+    /** Writing a version with the time and ETag that it has in another store. */
+    IMPORT_OBJECT(Action.EXTENSION, "ImportObject", true);
 
     /** The prefix of actions that S3 does not have. No {@code s3:} wildcard matches them. */
     static final String EXTENSION = "cyx:";

@@ -96,6 +96,9 @@ public record BucketAccess(@Nullable BucketPolicy policy, boolean restricted, Bu
     }
 
     private boolean allowsOwner(PolicyRequest request) {
+        if (request.action() == Action.IMPORT_OBJECT) {
+            return allowsNonOwner(request); // Owning a bucket does not permit backdating in it.
+        }
         return request.requester().policies().evaluate(request) != Verdict.DENIED
                 && (request.action().isOwnerOnly() || verdict(request) != Verdict.DENIED);
     }

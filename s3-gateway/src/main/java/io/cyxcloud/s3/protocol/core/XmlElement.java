@@ -25,16 +25,16 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
     /**
      * Parses an untrusted document. DTDs and entities are rejected.
      *
-     * @param root the required name of the root element
+     * @param root the required name of the root element; null for any
      * @throws S3Exception MalformedXML
      */
-    public static XmlElement parse(byte[] document, String root) {
+    public static XmlElement parse(byte[] document, @Nullable String root) {
         try {
             XMLStreamReader reader =
                     factory().createXMLStreamReader(new ByteArrayInputStream(document));
             try {
                 XmlElement parsed = new Parser(reader).document();
-                if (!parsed.name.equals(root)) {
+                if (root != null && !parsed.name.equals(root)) {
                     throw S3Error.MALFORMED_XML.failure();
                 }
                 return parsed;

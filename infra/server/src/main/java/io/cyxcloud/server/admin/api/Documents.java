@@ -101,10 +101,16 @@ public final class Documents {
 
     /** Returns a request without the values of its {@link Secret} fields. */
     public static JsonNode redacted(Record request) {
-        ObjectNode json = (ObjectNode) toJson(request);
-        for (RecordComponent field : request.getClass().getRecordComponents()) {
+        return redact(request.getClass(), (ObjectNode) toJson(request));
+    }
+
+    private static ObjectNode redact(Class<?> type, ObjectNode json) {
+        for (RecordComponent field : type.getRecordComponents()) {
             if (field.isAnnotationPresent(Secret.class) && json.hasNonNull(field.getName())) {
                 json.put(field.getName(), "(secret)");
+            } else if (field.getType().isRecord()
+                    && json.get(field.getName()) instanceof ObjectNode nested) {
+                var _ = redact(field.getType(), nested);
             }
         }
         return json;

@@ -48,8 +48,11 @@ public final class ConsoleSection {
                 gateway.getScheme() + "://" + host + (port < 0 ? "" : ":" + port));
     }
 
-    /** Normalizes as clients do for the Host header, which signatures cover. */
-    private static URI origin(String key, String text) {
+    /**
+     * Parses a URL without a path, and normalizes it as clients do for the Host header, which
+     * signatures cover. Throws {@link OperatorException}, with the key as its name.
+     */
+    public static URI origin(String key, String text) {
         String url = text.toLowerCase(Locale.ROOT).replaceFirst("/$", "");
         if (!url.matches("https?://([a-z0-9]([a-z0-9.-]*[a-z0-9])?|\\[[0-9a-f:.]+])(:[0-9]{1,5})?")
                 || URI.create(url).getHost() == null) {

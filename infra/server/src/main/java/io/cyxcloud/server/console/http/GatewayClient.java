@@ -8,6 +8,7 @@ import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.proxy.ReportedClients;
 import io.cyxcloud.server.console.core.ProxiedRequest;
 import io.cyxcloud.server.console.http.Authenticator.SignedIn;
+import io.cyxcloud.server.s3client.http.RawS3Client;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
@@ -16,8 +17,6 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.TrustOptions;
-import java.net.URI;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -26,30 +25,13 @@ import java.util.TreeMap;
 final class GatewayClient {
     private static final int CONNECT_MS_MAX = 10_000;
 
-    /** Below the time after which a gateway closes an idle connection. */
-    private static final int KEEPALIVE_SECONDS = 5;
-
     private final GatewayAccess gateway;
     private final HttpClient http;
 
     GatewayClient(Vertx vertx, GatewayAccess gateway, int connectionsMax) {
         this.gateway = gateway;
-        URI url = gateway.url();
-        boolean secure = url.getScheme().equals("https");
-        int standardPort = secure ? 443 : 80;
         HttpClientOptions options =
-                new HttpClientOptions()
-                        .setDefaultHost(url.getHost().replaceAll("[\\[\\]]", ""))
-                        .setDefaultPort(url.getPort() < 0 ? standardPort : url.getPort())
-                        .setConnectTimeout(CONNECT_MS_MAX)
-                        .setKeepAliveTimeout(KEEPALIVE_SECONDS)
-                        .setIdleTimeout(ConsoleLimits.IDLE_SECONDS_MAX)
-                        .setMaxChunkSize(64 << 10)
-                        .setMaxHeaderSize(4 * ConsoleLimits.HEADER_BYTES_MAX);
-        if (secure) {
-            options.setSsl(true)
-                    .setTrustOptions(TrustOptions.wrap(new GatewayTrust(gateway.certificate())));
-        }
+                RawS3Client.gatewayOptions(gateway.url(), gateway.certificate());
         this.http =
                 vertx.createHttpClient(options, new PoolOptions().setHttp1MaxSize(connectionsMax));
     }

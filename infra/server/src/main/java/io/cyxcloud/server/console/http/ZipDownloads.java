@@ -10,6 +10,8 @@ import io.cyxcloud.server.console.core.ProxiedRequest;
 import io.cyxcloud.server.console.core.TransferSlots;
 import io.cyxcloud.server.console.core.ZipNames;
 import io.cyxcloud.server.console.http.Authenticator.SignedIn;
+import io.cyxcloud.server.s3client.http.RejectedRequestException;
+import io.cyxcloud.server.s3client.http.ResponseStream;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
@@ -23,6 +25,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
@@ -127,7 +130,7 @@ final class ZipDownloads {
                 entry.setLastModifiedTime(FileTime.from(objects.get(i).modified()));
                 zip.putNextEntry(entry);
                 if (!entry.isDirectory()) {
-                    try (GatewayBody body = get(objects.get(i).key(), "")) {
+                    try (ResponseStream body = get(objects.get(i).key(), "")) {
                         body.transferTo(zip);
                     }
                 }
@@ -147,7 +150,7 @@ final class ZipDownloads {
             String token = null;
             do {
                 XmlElement page;
-                try (GatewayBody body =
+                try (ResponseStream body =
                         get(
                                 "",
                                 "list-type=2&encoding-type=url&prefix="
@@ -183,15 +186,18 @@ final class ZipDownloads {
             return objects;
         }
 
-        private GatewayBody get(String key, String query) throws IOException {
+        private ResponseStream get(String key, String query) throws IOException {
             if (call.response().closed()) {
                 throw new IOException("the browser has closed its connection");
             }
-            return GatewayBody.get(
-                    context,
-                    gateway,
-                    user,
-                    new ProxiedRequest("GET", bucket, key, Query.parse(query), false));
+            var request = new ProxiedRequest("GET", bucket, key, Query.parse(query), false);
+            try {
+                return ResponseStream.send(context, () -> gateway.open(user, request, Map.of()))
+                        .requireSuccess();
+            } catch (RejectedRequestException e) {
+                throw new AdminException(
+                        e.status(), "cannot read %s/%s: %s".formatted(bucket, key, e.getMessage()));
+            }
         }
 
         @Override
@@ -211,7 +217,7 @@ final class ZipDownloads {
                                 "Content-Disposition",
                                 ContentPolicy.disposition("attachment", name));
             }
-            GatewayBody.await(
+            ResponseStream.await(
                     response.write(Buffer.buffer(length).appendBytes(bytes, offset, length)));
         }
 

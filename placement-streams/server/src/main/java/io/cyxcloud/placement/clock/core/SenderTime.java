@@ -5,6 +5,7 @@ import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
+import io.cyxcloud.events.object.WriteCondition;
 
 /**
  * Corrects the timestamp in a command whose sender's clock is far behind.
@@ -12,7 +13,7 @@ import io.cyxcloud.events.object.ObjectCommand.StartUpload;
  * <p>Lifecycle rules and default retention count from the gateway's timestamp on a version, delete
  * marker or upload. A gateway whose clock is a year behind would write versions that expire
  * immediately and whose retention has already ended. A clock that is ahead only keeps data longer,
- * so it is not corrected.
+ * so it is not corrected. Neither is an import, whose time is old on purpose.
  */
 public final class SenderTime {
     private SenderTime() {}
@@ -26,6 +27,10 @@ public final class SenderTime {
     public static ObjectCommand correct(ObjectCommand command, long logMs) {
         long oldestMs = logMs - PartitionClock.STEP_MS_MAX;
         return switch (command) {
+            case CommitObject c when c.condition() instanceof WriteCondition.Imported -> c;
+            case CompleteUpload c when c.condition() instanceof WriteCondition.Imported -> c;
+            case DeleteObject c when c.condition() instanceof WriteCondition.Imported -> c;
+
             case CommitObject c when c.version().modifiedMs() < oldestMs ->
                     new CommitObject(
                             c.commandId(),

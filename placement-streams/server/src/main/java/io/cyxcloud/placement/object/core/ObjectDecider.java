@@ -25,6 +25,7 @@ import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
@@ -36,6 +37,7 @@ import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RecordCopy;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.lifecycle.core.Expirations;
@@ -141,7 +143,7 @@ public final class ObjectDecider {
                             .formatted(Instant.ofEpochMilli(erasedMs)));
         }
         Optional<ObjectRejected> rejection =
-                WritePreconditions.checkCondition(state.row(), commit.condition())
+                WritePreconditions.checkCondition(state.newest(), commit.condition())
                         .or(() ->
                                 WritePreconditions.checkNullVersionLock(
                                         state, Math.min(version.modifiedMs(), logMs)));
@@ -153,13 +155,31 @@ public final class ObjectDecider {
             return rejected(Rejection.LOCK_NOT_ENABLED, "the bucket does not have object lock");
         }
         ObjectCommitted committed =
-                committed(state, commit.commandId(), commit.bucket(), commit.key(), version, null);
+                committed(
+                        state,
+                        commit.commandId(),
+                        commit.bucket(),
+                        commit.key(),
+                        asStored(state, version, commit.condition()),
+                        null);
         return AnnotationDecider.commit(written(state, committed), committed, commit.annotations());
     }
 
     /** Returns whether a new version of this key would be the null version. */
     static boolean writesNullVersion(ObjectState state) {
         return state.rules().versioning() != BucketVersioning.ENABLED;
+    }
+
+    /** Applies the bucket's default retention to a new version, or the ETag to an imported one. */
+    static ObjectVersion asStored(
+            ObjectState state, ObjectVersion version, WriteCondition condition) {
+        if (condition instanceof WriteCondition.Imported(_, _, String etag)) {
+            return etag == null ? version : RecordCopy.with(version, "etag", etag);
+        }
+        DefaultRetention byDefault = state.rules().defaultRetention();
+        return byDefault == null || version.retention() != null
+                ? version
+                : version.withRetention(byDefault.startingAt(version.modifiedMs()));
     }
 
     static ObjectCommitted committed(
@@ -169,14 +189,11 @@ public final class ObjectDecider {
             String key,
             ObjectVersion version,
             @Nullable UploadId fromUpload) {
-        DefaultRetention byDefault = state.rules().defaultRetention();
         return new ObjectCommitted(
                 command,
                 bucket,
                 key,
-                byDefault == null || version.retention() != null
-                        ? version
-                        : version.withRetention(byDefault.startingAt(version.modifiedMs())),
+                version,
                 fromUpload,
                 state.nextSequence(),
                 writesNullVersion(state));

@@ -92,7 +92,9 @@ final class UploadDecider {
         }
         Optional<ObjectRejected> rejection =
                 UploadAssembly.check(state.parts(), complete.parts())
-                        .or(() -> WritePreconditions.checkCondition(row, complete.condition()))
+                        .or(() ->
+                                WritePreconditions.checkCondition(
+                                        state.newest(), complete.condition()))
                         .or(() -> checkConflict(state, upload, complete.condition()))
                         .or(() ->
                                 WritePreconditions.checkNullVersionLock(
@@ -116,7 +118,7 @@ final class UploadDecider {
                         complete.commandId(),
                         complete.bucket(),
                         complete.key(),
-                        version,
+                        ObjectDecider.asStored(state, version, complete.condition()),
                         complete.upload());
         return Decision.of(
                 ObjectDecider.written(state, committed),
@@ -136,6 +138,7 @@ final class UploadDecider {
     private static Optional<ObjectRejected> checkConflict(
             ObjectState state, UploadRow upload, WriteCondition condition) {
         return condition instanceof WriteCondition.Always
+                        || condition instanceof WriteCondition.Imported
                         || state.writeCount() == upload.writeCount()
                 ? Optional.empty()
                 : WritePreconditions.reject(

@@ -94,7 +94,7 @@ final class VersionDecider {
     private static Decision<ObjectEvent, ObjectReply> createDeleteMarker(
             ObjectState state, DeleteObject delete, long logMs) {
         Optional<ObjectRejected> rejection =
-                WritePreconditions.checkCondition(state.row(), delete.condition())
+                WritePreconditions.checkCondition(state.newest(), delete.condition())
                         .or(() ->
                                 WritePreconditions.checkNullVersionLock(
                                         state, Math.min(delete.atMs(), logMs)));
@@ -121,8 +121,7 @@ final class VersionDecider {
             ObjectState state, DeleteObject delete, VersionName name, long logMs) {
         VersionRow target = state.find(name);
         Optional<ObjectRejected> rejection =
-                WritePreconditions.checkCondition(
-                        target instanceof ObjectRow object ? object : null, delete.condition());
+                WritePreconditions.checkCondition(target, delete.condition());
         if (rejection.isEmpty() && target != null) {
             rejection =
                     WritePreconditions.checkObjectLock(

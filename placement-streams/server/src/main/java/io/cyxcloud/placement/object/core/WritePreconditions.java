@@ -24,8 +24,23 @@ public final class WritePreconditions {
      * object.
      */
     static Optional<ObjectRejected> checkCondition(
-            @Nullable ObjectRow row, WriteCondition condition) {
+            @Nullable VersionRow version, WriteCondition condition) {
+        ObjectRow row = version instanceof ObjectRow object ? object : null;
         return switch (condition) {
+            case WriteCondition.Imported(var after, String afterEtag, _) -> {
+                boolean follows =
+                        after == null
+                                ? version == null
+                                : version != null
+                                        && version.hasName(after)
+                                        && afterEtag.equals(
+                                                row == null ? "" : row.version().etag());
+                yield follows
+                        ? Optional.empty()
+                        : reject(
+                                Rejection.PRECONDITION_FAILED,
+                                "x-cyx-import-after: the key has another newest version");
+            }
             case Always _ -> Optional.empty();
             case IfAbsent(String etag) ->
                     row == null || (etag != null && !etag.equals(row.version().etag()))

@@ -1,4 +1,4 @@
-package io.cyxcloud.server.console.http;
+package io.cyxcloud.server.s3client.http;
 
 import java.io.IOException;
 import java.io.InputStream;

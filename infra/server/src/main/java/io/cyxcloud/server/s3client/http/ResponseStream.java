@@ -1,13 +1,12 @@
-package io.cyxcloud.server.console.http;
+package io.cyxcloud.server.s3client.http;
 
-import io.cyxcloud.s3.protocol.core.XmlElement;
-import io.cyxcloud.server.admin.api.AdminException;
-import io.cyxcloud.server.console.core.ProxiedRequest;
-import io.cyxcloud.server.console.http.Authenticator.SignedIn;
+import io.cyxcloud.s3.protocol.core.HeaderText;
+import io.cyxcloud.s3.protocol.core.Headers;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,9 +17,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Reads the gateway's response to a GET from a thread that may block. Not thread-safe. */
-final class GatewayBody extends InputStream {
+/** Reads an HTTP response from a thread that may block. Not thread-safe. */
+public final class ResponseStream extends InputStream {
+    static final int IDLE_SECONDS_MAX = 180;
     private static final int ERROR_BYTES_MAX = 64 << 10;
 
     private final Context context;
@@ -34,7 +36,8 @@ final class GatewayBody extends InputStream {
     private int position;
     private boolean ended;
 
-    private GatewayBody(Context context, HttpClientResponse response) {
+    /** Call it on the response's event loop, before the first buffer arrives. */
+    ResponseStream(Context context, HttpClientResponse response) {
         this.context = context;
         this.response = response;
         response.pause()
@@ -52,46 +55,64 @@ final class GatewayBody extends InputStream {
                 });
     }
 
-    /**
-     * Sends a GET. Throws {@link AdminException} with S3's status and message if it is rejected.
-     */
-    static GatewayBody get(
-            Context context, GatewayClient gateway, SignedIn user, ProxiedRequest request)
+    /** Opens a request on an event loop, and sends it without a body. */
+    public static ResponseStream send(Context context, Supplier<Future<HttpClientRequest>> open)
             throws IOException {
-        Promise<GatewayBody> opened = Promise.promise();
-        // On the event loop, so that the response is paused before its first buffer arrives.
+        Promise<ResponseStream> opened = Promise.promise();
         context.runOnContext(_ -> {
             var _ =
-                    gateway.open(user, request, Map.of())
-                            .compose(upstream ->
-                                    upstream.exceptionHandler(_ -> {})
+                    open.get()
+                            .compose(request ->
+                                    request.exceptionHandler(_ -> {})
                                             .send()
-                                            .map(response -> new GatewayBody(context, response)))
+                                            .map(response -> new ResponseStream(context, response)))
                             .onComplete(opened);
         });
-        GatewayBody body = await(opened.future());
-        if (body.response.statusCode() == 200) {
-            return body;
+        return await(opened.future());
+    }
+
+    /**
+     * Returns this response if its status is 2xx. Otherwise closes it, and throws {@link
+     * RejectedRequestException}.
+     */
+    public ResponseStream requireSuccess() throws IOException {
+        if (response.statusCode() / 100 == 2) {
+            return this;
         }
-        try (body) {
-            XmlElement error = XmlElement.parse(body.readNBytes(ERROR_BYTES_MAX), "Error");
-            throw new AdminException(
-                    body.response.statusCode(),
-                    "cannot read %s/%s: %s"
-                            .formatted(
-                                    request.bucket(), request.key(), error.childText("Message")));
+        try (this) {
+            throw RejectedRequestException.of(response.statusCode(), readNBytes(ERROR_BYTES_MAX));
         }
     }
 
+    /** Returns the headers, with their octets decoded by {@link HeaderText}. */
+    public Headers headers() {
+        return Headers.of(
+                response.headers().entries().stream()
+                        .map(field ->
+                                Map.entry(field.getKey(), HeaderText.decode(field.getValue())))
+                        .toList());
+    }
+
+    /** Returns the next unread bytes without copying them, or null at the end. */
+    @Nullable Buffer next() throws IOException {
+        if (!fill()) {
+            return null;
+        }
+        Buffer rest = current.slice(position, current.length());
+        position = current.length();
+        return rest;
+    }
+
     /** Waits for a network operation, which its connection's idle timeout limits. */
-    static <T> T await(Future<T> operation) throws IOException {
+    public static <T> T await(Future<T> operation) throws IOException {
         try {
             return operation
                     .toCompletionStage()
                     .toCompletableFuture()
-                    .get(2L * ConsoleLimits.IDLE_SECONDS_MAX, TimeUnit.SECONDS);
+                    .get(2L * IDLE_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException(e.getMessage(), e);
+            throw new IOException(
+                    e.getCause() == null ? "timed out" : e.getCause().getMessage(), e);
         } catch (InterruptedException e) {
             throw interrupted();
         }
@@ -129,10 +150,9 @@ final class GatewayBody extends InputStream {
                 }
             });
             try {
-                Future<Buffer> next =
-                        arrived.poll(ConsoleLimits.IDLE_SECONDS_MAX, TimeUnit.SECONDS);
+                Future<Buffer> next = arrived.poll(IDLE_SECONDS_MAX, TimeUnit.SECONDS);
                 if (next == null) {
-                    throw new IOException("the gateway stopped sending");
+                    throw new IOException("the server stopped sending");
                 }
                 current = await(next);
             } catch (InterruptedException e) {

@@ -1,0 +1,218 @@
+package io.cyxcloud.cli.migrate;
+
+import io.cyxcloud.cli.options.AdminOptions;
+import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.server.admin.api.AdminClient;
+import io.cyxcloud.server.admin.api.Documents;
+import io.cyxcloud.server.admin.migration.MigrationApi;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.migration.core.MigrationState;
+import io.cyxcloud.server.migration.core.RunMode;
+import io.cyxcloud.tools.migration.IdentityImport;
+import io.cyxcloud.tools.migration.IdentityPlan;
+import io.cyxcloud.tools.migration.MinioExport;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Starts, verifies and controls migrations. */
+@Command(
+        name = "migrate",
+        description = "Move buckets and users in from MinIO or another S3 store.",
+        synopsisSubcommandLabel = "COMMAND",
+        footer = {
+            "Examples:",
+            "  cyxcloud migrate start --source-profile old --dry-run",
+            "  cyxcloud migrate start --source-profile old --report report.jsonl",
+            "  cyxcloud migrate iam old-iam-info.zip --root-user minioadmin"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the field
+public final class MigrateCommand {
+    private static final String EXIT_CODES =
+            "Exit code: 0 if there are no problems, 1 if the command failed, 3 if something differs or is not carried over.";
+
+    @Spec private CommandSpec spec;
+
+    @Command(
+            name = "start",
+            description =
+                    "Copy buckets with their versions, times, ETags and settings, then verify them.",
+            footer = {
+                "The cluster does the copying, and continues after Ctrl-C or a restart. A second run copies only the difference. Do not run it after applications have begun to write here: it would bring back keys that they have deleted.",
+                EXIT_CODES
+            })
+    int start(
+            @Mixin AdminOptions admin,
+            @Mixin RunOptions options,
+            @Option(
+                            names = "--dry-run",
+                            description =
+                                    "List what would be copied, and what cannot be. Changes nothing.")
+                    boolean dryRun,
+            @Option(
+                            names = "--delete",
+                            description =
+                                    "Also delete the keys and versions that the source does not have.")
+                    boolean delete,
+            @Option(names = "--yes", description = "Do not prompt for confirmation of --delete.")
+                    boolean yes,
+            @Option(
+                            names = "--no-wait",
+                            description =
+                                    "Return once the migrations have started, without verifying.")
+                    boolean noWait)
+            throws IOException, InterruptedException {
+        if (noWait && (dryRun || options.report != null || options.quick)) {
+            throw new OperatorException(
+                    "--no-wait cannot be combined with --dry-run, --report or --quick");
+        }
+        try (AdminClient client = admin.openConsole();
+                MigrationReport report = report(options.report)) {
+            MigrationRuns runs = new MigrationRuns(client, options, delete, report);
+            if (dryRun) {
+                runs.check(RunMode.DRY_RUN);
+                return report.exitCode();
+            }
+            if (delete
+                    && !yes
+                    && !Terminal.confirm(
+                            "Delete everything in these buckets that the source does not have")) {
+                throw new OperatorException("nothing was migrated");
+            }
+            runs.start();
+            if (!noWait) {
+                runs.await();
+                runs.check(options.verification());
+            }
+            return report.exitCode();
+        }
+    }
+
+    @Command(
+            name = "verify",
+            description = "Compare buckets with their source, and list every difference.",
+            footer = EXIT_CODES)
+    int verify(@Mixin AdminOptions admin, @Mixin RunOptions options)
+            throws IOException, InterruptedException {
+        try (AdminClient client = admin.openConsole();
+                MigrationReport report = report(options.report)) {
+            new MigrationRuns(client, options, false, report).check(options.verification());
+            return report.exitCode();
+        }
+    }
+
+    @Command(
+            name = "iam",
+            description =
+                    "Import MinIO's users with their secrets, groups, policies and service accounts.",
+            footer = {
+                "It only adds, so it is safe to repeat. An account whose restrictions cannot be kept gets no access key.",
+                EXIT_CODES
+            })
+    int iam(
+            @Mixin AdminOptions admin,
+            @Parameters(
+                            paramLabel = "FILE",
+                            description = "Zip file from 'mc admin cluster iam export'.")
+                    Path file,
+            @Option(
+                            names = "--root-user",
+                            paramLabel = "NAME",
+                            description = "MinIO's root user, to import its service accounts.")
+                    @Nullable String rootUser,
+            @Option(
+                            names = "--dry-run",
+                            description = "List what would be imported, and what cannot be.")
+                    boolean dryRun)
+            throws IOException, InterruptedException {
+        try (AdminClient client = admin.open("migrate");
+                MigrationReport report = report(null)) {
+            IdentityPlan plan = MinioExport.read(file, rootUser, report::add);
+            int count = new IdentityImport(client, dryRun, report::add).run(plan);
+            report.print(
+                    "%,d accounts %s".formatted(count, dryRun ? "can be imported" : "imported"));
+            return report.exitCode();
+        }
+    }
+
+    @Command(name = "status", description = "Show each bucket's latest migration.")
+    int status(
+            @Mixin AdminOptions admin,
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
+            throws IOException, InterruptedException {
+        try (AdminClient client = admin.openConsole();
+                MigrationReport report = report(null)) {
+            String after = "";
+            while (after != null) {
+                MigrationApi.StatusPage page =
+                        client.call(MigrationApi.LIST, new MigrationApi.PageRequest(after));
+                if (after.isEmpty() && page.migrations().isEmpty() && !json) {
+                    report.print("no migrations; 'cyxcloud migrate start' begins one");
+                }
+                for (MigrationApi.Status one : page.migrations()) {
+                    if (json) {
+                        report.print(Documents.toJson(one).toString());
+                    } else {
+                        report.printWithProblems(one);
+                    }
+                }
+                after = page.next();
+            }
+            return 0;
+        }
+    }
+
+    @Command(name = "pause", description = "Pause a bucket's migration.")
+    int pause(
+            @Mixin AdminOptions admin,
+            @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String bucket)
+            throws IOException, InterruptedException {
+        return update(admin, new MigrationApi.UpdateRequest(bucket, MigrationState.PAUSED, null));
+    }
+
+    @Command(name = "resume", description = "Continue a paused migration.")
+    int resume(
+            @Mixin AdminOptions admin,
+            @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String bucket)
+            throws IOException, InterruptedException {
+        return update(admin, new MigrationApi.UpdateRequest(bucket, MigrationState.RUNNING, null));
+    }
+
+    @Command(name = "cancel", description = "End a migration. The copied objects stay.")
+    int cancel(
+            @Mixin AdminOptions admin,
+            @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String bucket)
+            throws IOException, InterruptedException {
+        return update(
+                admin, new MigrationApi.UpdateRequest(bucket, MigrationState.CANCELLED, null));
+    }
+
+    @Command(name = "throttle", description = "Change the rate limit of a migration.")
+    int throttle(
+            @Mixin AdminOptions admin,
+            @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String bucket,
+            @Parameters(paramLabel = "RATE", description = RunOptions.RATE) String rate)
+            throws IOException, InterruptedException {
+        return update(
+                admin, new MigrationApi.UpdateRequest(bucket, null, RunOptions.parseRate(rate)));
+    }
+
+    private int update(AdminOptions admin, MigrationApi.UpdateRequest request)
+            throws IOException, InterruptedException {
+        try (AdminClient client = admin.openConsole();
+                MigrationReport report = report(null)) {
+            report.print(MigrationReport.line(client.call(MigrationApi.UPDATE, request)));
+            return 0;
+        }
+    }
+
+    private MigrationReport report(@Nullable Path file) {
+        return new MigrationReport(spec.commandLine().getOut(), spec.commandLine().getErr(), file);
+    }
+}

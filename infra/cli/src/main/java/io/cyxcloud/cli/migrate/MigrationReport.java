@@ -1,0 +1,144 @@
+package io.cyxcloud.cli.migrate;
+
+import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.server.admin.api.Documents;
+import io.cyxcloud.server.admin.migration.MigrationApi;
+import io.cyxcloud.server.config.ByteSize;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.migration.core.MigrationFinding;
+import io.cyxcloud.server.migration.core.MigrationState;
+import io.cyxcloud.server.migration.core.MigrationTotals;
+import io.cyxcloud.server.migration.core.RunMode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Prints findings and totals, and optionally writes them to a file. Not thread-safe. */
+final class MigrationReport implements AutoCloseable {
+    private static final int EXIT_PROBLEMS = 3;
+    private static final long PROGRESS_EVERY_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private record Finished(String bucket, RunMode mode, MigrationTotals totals) {}
+
+    private final PrintWriter out;
+    private final PrintWriter err;
+    private final Writer file;
+    private final Set<MigrationFinding> notes = new HashSet<>();
+    private long lastProgressNs = System.nanoTime();
+    private boolean hasProblems;
+
+    MigrationReport(PrintWriter out, PrintWriter err, @Nullable Path path) {
+        this.out = out;
+        this.err = err;
+        try {
+            this.file =
+                    path == null
+                            ? Writer.nullWriter()
+                            : Files.newBufferedWriter(path, StandardOpenOption.CREATE_NEW);
+        } catch (IOException e) {
+            throw new OperatorException(
+                    "cannot create " + path + ": choose a new file in a writable directory", e);
+        }
+    }
+
+    void add(MigrationFinding finding) {
+        if (finding.level() == MigrationFinding.Level.NOTE && !notes.add(finding)) {
+            return;
+        }
+        hasProblems |= finding.level() == MigrationFinding.Level.PROBLEM;
+        print(line(finding));
+        write(finding);
+    }
+
+    void finish(String bucket, RunMode mode, MigrationTotals totals) {
+        print(bucket + ": " + text(totals, mode == RunMode.DRY_RUN ? "to copy" : "verified"));
+        write(new Finished(bucket, mode, totals));
+    }
+
+    void printWithProblems(MigrationApi.Status status) {
+        print(line(status));
+        List<MigrationFinding> problems =
+                status.summary().findings().stream()
+                        .filter(one -> one.level() == MigrationFinding.Level.PROBLEM)
+                        .toList();
+        problems.forEach(this::add);
+        if (problems.size() < status.summary().totals().problems()) {
+            print("... 'cyxcloud migrate verify' lists all differences");
+        }
+    }
+
+    void print(String line) {
+        out.println(line);
+        out.flush();
+    }
+
+    void progress(String line) {
+        if (System.nanoTime() - lastProgressNs >= PROGRESS_EVERY_NS) {
+            lastProgressNs = System.nanoTime();
+            err.println(line);
+            err.flush();
+        }
+    }
+
+    int exitCode() {
+        return hasProblems ? EXIT_PROBLEMS : 0;
+    }
+
+    static String line(MigrationApi.Status status) {
+        String state =
+                status.state() == MigrationState.RUNNING && !status.active()
+                        ? "queued"
+                        : status.state().name().toLowerCase(Locale.ROOT);
+        return "%s: %s; %s%s%s"
+                .formatted(
+                        status.bucket(),
+                        state,
+                        text(status.summary().totals(), "copied"),
+                        status.rate() == 0 ? "" : "; at most " + new ByteSize(status.rate()) + "/s",
+                        status.message().isEmpty() ? "" : "; " + Terminal.escape(status.message()));
+    }
+
+    private static String line(MigrationFinding finding) {
+        String subject = finding.bucket() + (finding.key().isEmpty() ? "" : "/" + finding.key());
+        return Terminal.escape(
+                "%-7s %s: %s"
+                        .formatted(
+                                finding.level().name().toLowerCase(Locale.ROOT),
+                                subject,
+                                finding.text()));
+    }
+
+    private static String text(MigrationTotals totals, String verb) {
+        return String.format(
+                Locale.ROOT,
+                "%,d keys, %,d versions %s (%,d bytes), %,d problems",
+                totals.keys(),
+                totals.versions(),
+                verb,
+                totals.bytes(),
+                totals.problems());
+    }
+
+    private void write(Record line) {
+        try {
+            file.write(Documents.toJson(line) + "\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

@@ -1,0 +1,81 @@
+package io.cyxcloud.cli.options;
+
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.migration.MigrationSource;
+import io.cyxcloud.tools.transfer.S3Connection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+
+/** The options that select a second S3 endpoint, to read from. */
+public final class SourceOptions {
+    @Option(
+            names = "--source-endpoint",
+            paramLabel = "URL",
+            description =
+                    "S3 endpoint of the source. The other options then apply to the destination.")
+    private @Nullable String endpoint;
+
+    @Option(
+            names = "--source-profile",
+            paramLabel = "NAME",
+            description = "AWS profile with the source's endpoint and credentials.")
+    private @Nullable String profile;
+
+    @Option(
+            names = "--source-region",
+            paramLabel = "REGION",
+            description = "Signing region of the source endpoint.")
+    private @Nullable String region;
+
+    @Option(
+            names = "--source-ca-bundle",
+            paramLabel = "FILE",
+            description = "PEM file of the authorities to trust for the source endpoint.")
+    private @Nullable Path caBundle;
+
+    boolean isGiven() {
+        return !given().isEmpty();
+    }
+
+    S3Connection connection() {
+        AwsSettings settings = settings();
+        return settings.connection(settings.endpoint().orElseThrow());
+    }
+
+    /** Returns the source with its credentials, for a console to connect to. */
+    public MigrationSource forMigration() throws IOException {
+        S3Connection connection = connection();
+        AwsCredentials key = connection.credentials().resolveCredentials();
+        Optional<Path> bundle = settings().caBundle();
+        return new MigrationSource(
+                connection.endpoint().toString(),
+                connection.region(),
+                key.accessKeyId(),
+                key.secretAccessKey(),
+                key instanceof AwsSessionCredentials session ? session.sessionToken() : null,
+                bundle.isPresent() && connection.endpoint().getScheme().equals("https")
+                        ? Files.readString(bundle.get())
+                        : null);
+    }
+
+    private AwsSettings.Given given() {
+        return new AwsSettings.Given(endpoint, profile, region, caBundle);
+    }
+
+    private AwsSettings settings() {
+        if (!given().selectsEndpoint()) {
+            throw new OperatorException(
+                    "name the source with --source-endpoint or --source-profile");
+        }
+        // The environment describes the destination, so it must not redirect the source's profile.
+        return new AwsSettings(
+                given(),
+                profile == null ? System.getenv() : AwsSettings.profileOnly(System.getenv()));
+    }
+}

@@ -1,0 +1,263 @@
+package io.cyxcloud.server.migration;
+
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.server.migration.core.ListedKeyVersion;
+import io.cyxcloud.server.migration.core.ListingPage;
+import io.cyxcloud.server.migration.core.MigrationProgress;
+import io.cyxcloud.server.migration.core.RunMode;
+import io.cyxcloud.server.s3client.http.RawS3Client;
+import io.cyxcloud.server.s3client.http.RejectedRequestException;
+import io.cyxcloud.server.s3client.http.S3Request;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.ProtocolException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+
+/**
+ * One run over a bucket: a copy, a dry run or a verification. It follows the source's listing in
+ * whatever order that has, and looks each page's keys up at the target. Blocking; an interrupt
+ * stops it.
+ */
+public final class BucketMigration {
+    private static final int KEYS_IN_FLIGHT = 16;
+
+    private interface KeyStep {
+        void run(String key, boolean isRetry) throws IOException;
+    }
+
+    private final RemoteBucket source;
+    private final RemoteBucket target;
+    private final boolean targetExists;
+    private final RunMode mode;
+    private final RunLedger ledger;
+    private final KeyMigration keys;
+
+    /** The number of the source's keys that are known to be at the target. */
+    private final AtomicLong sharedCount = new AtomicLong();
+
+    /**
+     * Reads both buckets' settings.
+     *
+     * @param deletes whether versions that the source lacks are deleted
+     */
+    public BucketMigration(
+            RawS3Client from,
+            RawS3Client to,
+            String bucket,
+            RunMode mode,
+            boolean deletes,
+            RunLedger ledger)
+            throws IOException {
+        RemoteBucket plain = new RemoteBucket(from, bucket, false, false);
+        RemoteBucket own = new RemoteBucket(to, bucket, true, false);
+        this.source =
+                new RemoteBucket(
+                        from,
+                        bucket,
+                        !SettingsMigration.versioning(plain).isEmpty(),
+                        SettingsMigration.isLocked(plain));
+        this.targetExists = own.head("") != null;
+        this.target = new RemoteBucket(to, bucket, true, SettingsMigration.isLocked(own));
+        this.mode = mode;
+        this.ledger = ledger;
+        this.keys = new KeyMigration(source, target, mode, deletes, ledger);
+    }
+
+    /** Throws if a bucket cannot be listed. */
+    public static void probe(RawS3Client client, String bucket) throws IOException {
+        var _ = new RemoteBucket(client, bucket, false, false).page("", Map.of(), 1);
+    }
+
+    /**
+     * Continues from the ledger's position. A key that fails is a finding.
+     *
+     * @throws IOException if a whole side fails
+     */
+    public void run() throws IOException {
+        noteLimits();
+        SettingsMigration settings = new SettingsMigration(source, target, mode, ledger);
+        if (mode == RunMode.COPY) {
+            settings.prepare();
+        }
+        while (true) {
+            abortUploads(target.client(), target.name(), ledger);
+            MigrationProgress at = ledger.progress();
+            ListingPage page =
+                    Retries.of(_ -> source.page("", at.page(), RemoteBucket.PAGE_VERSIONS));
+            int keyCount = migrate(page, at.finishedKey());
+            if (page.next().isEmpty()) {
+                findExtraKeys();
+                settings.finish();
+                ledger.finishPage(keyCount, at.page(), at.finishedKey());
+                return;
+            }
+            ledger.finishPage(
+                    keyCount,
+                    page.next(),
+                    page.versions().isEmpty() ? at.finishedKey() : page.splitKey());
+        }
+    }
+
+    /** Aborts the uploads of failed and interrupted copies. No copy may be in flight. */
+    static void abortUploads(RawS3Client client, String bucket, RunLedger ledger)
+            throws IOException {
+        for (Map.Entry<String, String> upload : ledger.uploads().entrySet()) {
+            try {
+                var _ =
+                        client.call(
+                                S3Request.of("DELETE", bucket, upload.getValue())
+                                        .with("uploadId", upload.getKey()));
+            } catch (RejectedRequestException e) {
+                if (e.status() != 404) {
+                    throw e;
+                }
+            }
+            ledger.uploads().remove(upload.getKey());
+        }
+    }
+
+    private void noteLimits() throws IOException {
+        probe(source.client(), source.name());
+        ledger.note(
+                "",
+                "version ids, additional checksums, object ACLs, annotations, expired retention and incomplete uploads are not copied");
+        Headers response = source.head("");
+        String server = response == null ? "" : Objects.toString(response.first("server"), "");
+        if (!server.equals("AmazonS3")) {
+            ledger.note(
+                    "",
+                    "a store that keeps keys as directories, such as MinIO, does not list a/b if the key a exists. Such keys can be neither found nor verified: copy them by name");
+        }
+    }
+
+    private int migrate(ListingPage page, String finishedKey) throws IOException {
+        Map<String, List<ListedKeyVersion>> listed = byKey(corrected(page), finishedKey);
+        Map<String, List<ListedKeyVersion>> prefetched =
+                targetExists ? Retries.of(_ -> target.prefetch(listed.keySet())) : Map.of();
+        String splitKey = page.splitKey();
+        forEach(
+                listed.keySet(),
+                (key, isRetry) -> {
+                    List<ListedKeyVersion> atSource =
+                            key.equals(splitKey)
+                                    ? source.versionsOf(key)
+                                    : Objects.requireNonNull(listed.get(key));
+                    if (atSource.isEmpty()) {
+                        throw new ProtocolException("the source no longer lists it; migrate again");
+                    }
+                    List<ListedKeyVersion> atTarget = isRetry ? null : prefetched.get(key);
+                    if (atTarget == null) {
+                        atTarget = targetExists ? target.versionsOf(key) : List.of();
+                    }
+                    keys.run(key, atSource, atTarget);
+                    if (mode == RunMode.COPY || !atTarget.isEmpty()) {
+                        sharedCount.incrementAndGet();
+                    }
+                });
+        return listed.size();
+    }
+
+    /** SeaweedFS lists the object {@code a} as {@code a/} once {@code a/b} exists. */
+    private List<ListedKeyVersion> corrected(ListingPage page) throws IOException {
+        return page.versions();
+    }
+
+    /** Finds the keys that only the target has. If the counts agree, there are none. */
+    private void findExtraKeys() throws IOException {
+        if (!targetExists || scanTarget(false) == sharedCount.get()) {
+            return;
+        }
+        var _ = scanTarget(true);
+    }
+
+    private long scanTarget(boolean compares) throws IOException {
+        long keyCount = 0;
+        ListingPage page = new ListingPage(List.of(), Map.of());
+        do {
+            ListingPage previous = page;
+            page = Retries.of(_ -> target.page("", previous.next(), RemoteBucket.PAGE_VERSIONS));
+            Set<String> found = byKey(page.versions(), previous.splitKey()).keySet();
+            keyCount += found.size();
+            if (compares) {
+                forEach(
+                        found,
+                        (key, _) -> {
+                            // A listing alone proves nothing, because some sources hide keys.
+                            if (source.head(key) == null && source.versionsOf(key).isEmpty()) {
+                                keys.run(key, List.of(), target.versionsOf(key));
+                            }
+                        });
+            }
+        } while (!page.next().isEmpty());
+        return keyCount;
+    }
+
+    private static Map<String, List<ListedKeyVersion>> byKey(
+            List<ListedKeyVersion> versions, String skippedKey) {
+        return versions.stream()
+                .filter(version -> !version.key().equals(skippedKey))
+                .collect(
+                        Collectors.groupingBy(
+                                ListedKeyVersion::key, LinkedHashMap::new, Collectors.toList()));
+    }
+
+    private void forEach(Set<String> names, KeyStep step) throws IOException {
+        try (ExecutorService threads =
+                Executors.newFixedThreadPool(
+                        KEYS_IN_FLIGHT, Thread.ofVirtual().name("migration").factory())) {
+            List<Future<Boolean>> results =
+                    names.stream().map(key -> threads.submit(() -> attempt(key, step))).toList();
+            try {
+                for (Future<Boolean> result : results) {
+                    result.get();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException();
+            } catch (ExecutionException e) {
+                switch (e.getCause()) {
+                    case IOException failure -> throw failure;
+                    case RuntimeException failure -> throw failure;
+                    case null, default -> throw new IllegalStateException(e);
+                }
+            } finally {
+                threads.shutdownNow();
+            }
+        }
+    }
+
+    /** Returns whether the key succeeded. Throws if the failure would repeat for every key. */
+    private boolean attempt(String key, KeyStep step) throws IOException {
+        try {
+            return Retries.of(isRetry -> {
+                step.run(key, isRetry);
+                return true;
+            });
+        } catch (IOException e) {
+            int status = e instanceof RejectedRequestException rejected ? rejected.status() : 0;
+            if (e instanceof InterruptedIOException || status == 507 || status == 429) {
+                throw e;
+            }
+            probe(source.client(), source.name());
+            if (targetExists) {
+                probe(target.client(), target.name());
+            }
+            ledger.problem(
+                    key,
+                    status == 412 || status == 404
+                            ? "it changed during the run; migrate again"
+                            : String.valueOf(e.getMessage()));
+            return false;
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.cyxcloud.server.migration;
+
+import io.cyxcloud.placement.listing.core.Listing;
+import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.protocol.core.XmlElement;
+import io.cyxcloud.server.migration.core.ListedKeyVersion;
+import io.cyxcloud.server.migration.core.ListingPage;
+import io.cyxcloud.server.s3client.http.RawS3Client;
+import io.cyxcloud.server.s3client.http.RejectedRequestException;
+import io.cyxcloud.server.s3client.http.S3Request;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one side of a migration. Blocking and thread-safe. A response that cannot be used is a
+ * {@link ProtocolException}.
+ *
+ * @param versioned whether it is listed with versions
+ * @param locked whether it has Object Lock
+ */
+record RemoteBucket(RawS3Client client, String name, boolean versioned, boolean locked) {
+    static final int PAGE_VERSIONS = 1_000;
+
+    /** Limits the versions in memory for one key, and for one page's keys. */
+    static final int VERSIONS_MAX = 50_000;
+
+    S3Request request(String method, String key) {
+        return S3Request.of(method, name, key);
+    }
+
+    S3Request request(String method, ListedKeyVersion version) {
+        return request(method, version.key()).with("versionId", version.id());
+    }
+
+    /** Returns a subresource, or null if it is not set or the store does not have the feature. */
+    byte @Nullable [] subresource(S3Request of, String subresource) throws IOException {
+        try {
+            byte[] document = client.read(of.with(subresource, ""));
+            return document.length == 0 ? null : document;
+        } catch (RejectedRequestException e) {
+            if (e.status() == 404
+                    || e.status() == 501
+                    || e.code().equals("NoSuchObjectLockConfiguration")) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    /** Returns a subresource as XML. One that is not set has no children. */
+    XmlElement xml(S3Request of, String subresource) throws IOException {
+        byte[] document = subresource(of, subresource);
+        return document == null ? new XmlElement("", "", List.of()) : RawS3Client.parse(document);
+    }
+
+    /** Returns the headers of a key's current version, or null if it has none. */
+    @Nullable Headers head(String key) throws IOException {
+        try {
+            return client.call(request("HEAD", key));
+        } catch (RejectedRequestException e) {
+            if (e.status() == 404) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    ListingPage page(String prefix, Map<String, String> position, int countMax) throws IOException {
+        S3Request request =
+                new S3Request("GET", name, "", position, Map.of())
+                        .with("prefix", prefix)
+                        .with("encoding-type", "url")
+                        .with("max-keys", Integer.toString(countMax));
+        try {
+            ListingPage page =
+                    ListingPage.parse(
+                            client.readXml(
+                                    versioned
+                                            ? request.with("versions", "")
+                                            : request.with("list-type", "2")));
+            if (!position.isEmpty() && page.next().equals(position)) {
+                throw new ProtocolException("the listing does not advance beyond " + position);
+            }
+            return page;
+        } catch (IllegalArgumentException | S3Exception e) {
+            throw new ProtocolException(e.getMessage());
+        }
+    }
+
+    /** Returns a key's versions as they are listed. */
+    List<ListedKeyVersion> versionsOf(String key) throws IOException {
+        List<ListedKeyVersion> found = new ArrayList<>();
+        // Longer keys follow, so the first page is small.
+        ListingPage page = page(key, Map.of(), 20);
+        while (true) {
+            page.versions().stream().filter(one -> one.key().equals(key)).forEach(found::add);
+            if (found.size() > VERSIONS_MAX) {
+                throw new ProtocolException("the key has more than " + VERSIONS_MAX + " versions");
+            }
+            if (page.next().isEmpty()
+                    || !(page.versions().isEmpty() || page.splitKey().equals(key))) {
+                return found;
+            }
+            page = page(key, page.next(), PAGE_VERSIONS);
+        }
+    }
+
+    /**
+     * Returns the versions of some keys in a sorted store, by listing their range. A key that is
+     * absent from the result must be looked up by itself.
+     */
+    Map<String, List<ListedKeyVersion>> prefetch(Set<String> keys) throws IOException {
+        NavigableMap<String, List<ListedKeyVersion>> found = new TreeMap<>(Listing::compareUtf8);
+        keys.forEach(key -> found.put(key, new ArrayList<>()));
+        if (found.size() < 2) {
+            return Map.of();
+        }
+        Map<String, String> position = Map.of("key-marker", found.pollFirstEntry().getKey());
+        for (int listed = PAGE_VERSIONS; ; listed += PAGE_VERSIONS) {
+            ListingPage page = page("", position, PAGE_VERSIONS);
+            for (ListedKeyVersion version : page.versions()) {
+                List<ListedKeyVersion> ofKey = found.get(version.key());
+                if (ofKey != null) {
+                    ofKey.add(version);
+                }
+            }
+            position = page.next();
+            if (position.isEmpty()) {
+                return found;
+            }
+            if (listed >= VERSIONS_MAX
+                    || Listing.compareUtf8(page.splitKey(), found.lastKey()) > 0) {
+                return found.headMap(page.splitKey(), false);
+            }
+        }
+    }
+}

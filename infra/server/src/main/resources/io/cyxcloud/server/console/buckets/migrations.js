@@ -1,0 +1,83 @@
+// Copies buckets from another S3 store, and controls those migrations.
+import {bytes, can, card, el, get, href, number, plural, post, refresh} from '../page.js';
+import {actions, button, confirm, dialog, empty, field, follow, heading, input, live, select, table} from '../ui.js';
+
+const MIB = 2 ** 20;
+const MODES = [['DRY_RUN', 'Dry run: find what cannot be copied'], ['COPY', 'Copy the difference'], ['VERIFY_CONTENT', 'Verify every byte']];
+
+export function migrations(container, {after}, signal) {
+  const results = el('div');
+  container.replaceChildren(heading('Migrations', can('startMigration') && button('Migrate buckets', () => begin(results, signal), {class: 'primary'})),
+    results, el('div', {class: 'card'}, live(async () => {
+      const page = await get('migrations', {after}, signal);
+      return page.migrations.length ? [table('Migrations', COLUMNS, page.migrations), page.next && el('a', {href: href('migrations', {after: page.next})}, 'Next page')]
+        : empty('Copy buckets from MinIO or another S3 store, with their versions and settings. For users, run "cyxcloud migrate iam".');
+    }, signal)));
+}
+
+const rateField = rate => field('Limit in MiB/s', input('rate', {type: 'number', min: 0, step: 'any', value: rate / MIB}), '0 is no limit.');
+const totalsText = (totals, verb) => `${plural(totals.versions, 'version')} ${verb} (${bytes(totals.bytes)}), ${plural(totals.problems, 'problem')}`;
+
+const findingsOf = (bucket, {totals, findings}) => [
+  table('Findings in ' + bucket, [
+    {title: 'Kind', cell: one => el('span', {class: one.level === 'PROBLEM' ? 'badge unavailable' : 'badge'}, one.level.toLowerCase())},
+    {title: 'Key', cell: one => one.key}, {title: 'Finding', cell: one => one.text}], findings),
+  totals.problems > findings.filter(one => one.level === 'PROBLEM').length && el('p', {}, 'These are the first. "cyxcloud migrate verify" lists all differences.'),
+];
+
+const COLUMNS = [
+  {title: 'Bucket', cell: ({bucket}) => el('a', {href: href('objects', {bucket})}, bucket)},
+  {title: 'Source', cell: one => one.endpoint},
+  {title: 'State', cell: one => [one.state === 'RUNNING' && !one.active ? 'queued' : one.state.toLowerCase(), one.message && el('p', {class: 'quiet-text'}, one.message)]},
+  {title: 'Keys', right: true, cell: one => number(one.summary.totals.keys)},
+  {title: 'Progress', cell: one => totalsText(one.summary.totals, 'copied') + (one.rate ? `, at most ${bytes(one.rate)}/s` : '')},
+  {title: 'Actions', unseen: true, cell: controls},
+];
+
+function controls({bucket, state, rate}) {
+  const update = change => post('migrations/update', {bucket, ...change}).then(refresh);
+  const control = (label, work) => button(label, work, {'aria-label': `${label} ${bucket}`});
+  return actions(
+    control('Findings', async () => dialog({title: bucket, wide: true, content: findingsOf(bucket, (await get('migrations/show', {bucket})).summary)})),
+    can('updateMigration') && ['RUNNING', 'PAUSED'].includes(state) && [
+      state === 'PAUSED' ? control('Resume', () => update({state: 'RUNNING'})) : control('Pause', () => update({state: 'PAUSED'})),
+      control('Limit', () => dialog({title: 'Limit the rate', action: 'Save', content: rateField(rate), submit: values => update({rate: Math.round(values.rate * MIB)})})),
+      control('Stop', () => confirm({title: `Stop migrating ${bucket}?`, text: 'The copied objects stay.', action: 'Stop', submit: () => update({state: 'CANCELLED'})})),
+    ]);
+}
+
+async function begin(results, signal) {
+  const chosen = await dialog({
+    title: 'Migrate buckets', action: 'Start', submit: choose,
+    content: [
+      field('Source endpoint', input('endpoint', {type: 'url', required: true}), 'The S3 URL, as the servers of this cluster reach it.'),
+      field('Region', input('region', {required: true, value: 'us-east-1'})),
+      field('Source access key', input('accessKey', {required: true})),
+      field('Source secret key', input('secret', {type: 'password', required: true, autocomplete: 'new-password'})),
+      field('Buckets', input('buckets'), 'Separate names with commas. Leave it empty for all.'),
+      field('Step', select('mode', MODES), 'Copy only before applications write here: it brings back keys that they delete.'), rateField(0)],
+  });
+  if (!chosen) return;
+  const {buckets, mode, ...request} = chosen;
+  const progress = el('div');
+  results.replaceChildren(progress);
+  for (const bucket of buckets) {
+    try {
+      if (mode === 'COPY') {
+        await post('migrations/start', {...request, bucket});
+      } else {
+        const {result} = await follow(await post('migrations/check', {...request, bucket, mode}), progress, signal);
+        results.append(card(`${bucket}: ${totalsText(result.totals, mode === 'DRY_RUN' ? 'to copy' : 'verified')}`, findingsOf(bucket, result)));
+      }
+    } catch (failure) {
+      if (signal.aborted) throw failure;
+      results.append(el('p', {class: 'reason unavailable', role: 'alert'}, `${bucket}: ${failure.message}`));
+    }
+  }
+}
+
+async function choose({buckets: named, mode, rate, ...source}) {
+  const buckets = named.trim() ? named.split(/[\s,]+/).filter(Boolean) : (await post('migrations/source-buckets', {source})).buckets;
+  if (!buckets.length) throw new Error('The source lists no buckets for this key pair. Name them.');
+  return {source, buckets, mode, rate: Math.round(rate * MIB)};
+}

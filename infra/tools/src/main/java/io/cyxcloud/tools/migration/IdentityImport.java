@@ -1,0 +1,220 @@
+package io.cyxcloud.tools.migration;
+
+import io.cyxcloud.events.identity.AccessKeyStatus;
+import io.cyxcloud.events.identity.EntityKind;
+import io.cyxcloud.events.identity.IdentityLimits;
+import io.cyxcloud.events.json.Json;
+import io.cyxcloud.s3.policy.core.IdentityPolicies;
+import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.server.admin.api.AdminClient;
+import io.cyxcloud.server.admin.api.AdminException;
+import io.cyxcloud.server.admin.api.Endpoint;
+import io.cyxcloud.server.admin.api.None;
+import io.cyxcloud.server.admin.identity.PolicyApi;
+import io.cyxcloud.server.admin.identity.UserApi;
+import io.cyxcloud.server.migration.CanonicalSettings;
+import io.cyxcloud.server.migration.core.MigrationFinding;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the identities of a plan through the admin API. It only adds, and a second run completes
+ * an interrupted one. An account gets its key last, so it never works without its restrictions.
+ * Blocking; for one run.
+ */
+public final class IdentityImport {
+    /** Marks the users that a second run may complete. */
+    private static final String DISPLAY_SUFFIX = " (from MinIO)";
+
+    private static final PolicyApi.Holder USERS = PolicyApi.of(EntityKind.USER);
+    private static final PolicyApi.Holder GROUPS = PolicyApi.of(EntityKind.GROUP);
+
+    private interface Step {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private final AdminClient client;
+    private final boolean dryRun;
+    private final Consumer<MigrationFinding> report;
+    private final Set<String> imported = new HashSet<>();
+
+    public IdentityImport(AdminClient client, boolean dryRun, Consumer<MigrationFinding> report) {
+        this.client = client;
+        this.dryRun = dryRun;
+        this.report = report;
+    }
+
+    /** Returns the number of accounts that have their key, or would have in a dry run. */
+    public int run(IdentityPlan plan) throws IOException, InterruptedException {
+        Map<String, PolicyApi.Policy> policies =
+                client.call(PolicyApi.LIST, None.VALUE).policies().stream()
+                        .collect(Collectors.toMap(PolicyApi.Policy::name, policy -> policy));
+        for (var policy : plan.policies().entrySet()) {
+            attempt(
+                    "policy",
+                    policy.getKey(),
+                    () ->
+                            importPolicy(
+                                    policy.getKey(),
+                                    policy.getValue(),
+                                    policies.get(policy.getKey())));
+        }
+        Map<String, UserApi.Group> groups =
+                client.call(UserApi.LIST_GROUPS, None.VALUE).groups().stream()
+                        .collect(Collectors.toMap(UserApi.Group::group, group -> group));
+        for (var group : plan.groups().entrySet()) {
+            attempt(
+                    "group",
+                    group.getKey(),
+                    () ->
+                            importGroup(
+                                    group.getKey(), group.getValue(), groups.get(group.getKey())));
+        }
+        int countBefore = imported.size();
+        for (IdentityPlan.Account account : plan.accounts()) {
+            attempt("user", account.name(), () -> importAccount(account));
+        }
+        return imported.size() - countBefore;
+    }
+
+    private void importPolicy(String name, String document, PolicyApi.@Nullable Policy existing)
+            throws IOException, InterruptedException {
+        validate(document);
+        if (existing == null) {
+            change(
+                    PolicyApi.CREATE,
+                    new PolicyApi.NewPolicy(name, "Imported from MinIO", document));
+        } else if (!canonical(document).equals(canonical(String.valueOf(existing.document())))) {
+            throw AdminException.conflict("a different policy has this name");
+        }
+    }
+
+    private static String canonical(String document) throws IOException {
+        return CanonicalSettings.of(Json.MAPPER.readTree(document));
+    }
+
+    private void importGroup(String name, List<String> policies, UserApi.@Nullable Group existing)
+            throws IOException, InterruptedException {
+        require("policy", policies);
+        if (existing == null) {
+            change(UserApi.CREATE_GROUP, new UserApi.Name(name));
+        } else {
+            List<String> held =
+                    client.call(GROUPS.list(), new UserApi.Name(name)).policies().stream()
+                            .map(PolicyApi.HeldPolicy::policy)
+                            .toList();
+            // Merging would give the members of one group the other's permissions.
+            if (!policies.containsAll(held)
+                    || (!held.containsAll(policies) && !List.of().equals(existing.members()))) {
+                throw AdminException.conflict("a group with other policies has this name");
+            }
+        }
+        for (String policy : policies) {
+            change(GROUPS.attach(), new PolicyApi.Binding(name, policy));
+        }
+    }
+
+    private void importAccount(IdentityPlan.Account account)
+            throws IOException, InterruptedException {
+        String name = account.name();
+        require("policy", account.policies());
+        require("group", account.groups());
+        IdentityLimits.accessKeyProblem(name)
+                .ifPresent(problem -> {
+                    throw AdminException.invalid(problem);
+                });
+        for (String document : account.inline().values()) {
+            validate(document);
+        }
+        UserApi.User existing = findUser(name);
+        if (existing == null) {
+            change(UserApi.CREATE, new UserApi.NewUser(name, name + DISPLAY_SUFFIX));
+        } else if (!existing.displayName().equals(name + DISPLAY_SUFFIX)) {
+            throw AdminException.conflict("another user has this name");
+        }
+        if (existing == null || List.of().equals(existing.keys())) {
+            for (var inline : account.inline().entrySet()) {
+                change(USERS.put(), new PolicyApi.Inline(name, inline.getKey(), inline.getValue()));
+            }
+            for (String policy : account.policies()) {
+                change(USERS.attach(), new PolicyApi.Binding(name, policy));
+            }
+            for (String group : account.groups()) {
+                change(UserApi.ADD_MEMBER, new UserApi.Membership(group, name));
+            }
+            change(UserApi.CREATE_KEY, new UserApi.NewKey(name, name, account.secret()));
+        } else {
+            report.accept(
+                    new MigrationFinding(
+                            MigrationFinding.Level.NOTE,
+                            "user",
+                            name,
+                            "it was imported earlier, and keeps its secret and policies"));
+        }
+        if (!account.enabled()) {
+            change(UserApi.UPDATE_KEY, new UserApi.KeyChange(name, AccessKeyStatus.INACTIVE));
+        }
+    }
+
+    private UserApi.@Nullable User findUser(String name) throws IOException, InterruptedException {
+        try {
+            return client.call(UserApi.GET, new UserApi.Name(name));
+        } catch (AdminException e) {
+            if (e.status() == 404) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    private static void validate(String document) {
+        try {
+            var _ = IdentityPolicies.check(document);
+        } catch (S3Exception e) {
+            throw AdminException.invalid(e.text());
+        }
+    }
+
+    private void require(String kind, List<String> names) {
+        for (String name : names) {
+            if (!imported.contains(kind + "/" + name)) {
+                throw AdminException.conflict("its %s %s was not imported".formatted(kind, name));
+            }
+        }
+    }
+
+    private <Q extends Record> void change(Endpoint<Q, ?> endpoint, Q request)
+            throws IOException, InterruptedException {
+        if (!dryRun) {
+            var _ = client.call(endpoint, request);
+        }
+    }
+
+    private void attempt(String kind, String name, Step step)
+            throws IOException, InterruptedException {
+        try {
+            step.run();
+            imported.add(kind + "/" + name);
+            if (dryRun) {
+                report.accept(
+                        new MigrationFinding(MigrationFinding.Level.PLANNED, kind, name, "import"));
+            }
+        } catch (AdminException e) {
+            if (e.status() >= 500) {
+                throw e;
+            }
+            report.accept(
+                    new MigrationFinding(
+                            MigrationFinding.Level.PROBLEM,
+                            kind,
+                            name,
+                            "not imported: " + e.getMessage()));
+        }
+    }
+}
