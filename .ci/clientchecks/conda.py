@@ -12,6 +12,7 @@ ENVIRONMENTS = {
     "extended": "pyarrow=25.0 polars=1.44 deltalake=1.5 s3fs=2026.9 minio-client=2025.08"
     " rclone=1.73 terraform=1.15 terraform-provider-aws=6.46",
     "iceberg": "pyiceberg=0.11 pyarrow=25.0 sqlalchemy",
+    "sources": "minio-server=2025.01.20.14.49.07 minio-client=2025.08 seaweedfs=4.18",
     "analysts": "python-confluent-kafka=2.13 fastavro httpx attrs cachetools authlib",
 }
 CACHE = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")

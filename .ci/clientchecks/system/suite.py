@@ -5,7 +5,7 @@ import shutil
 import sys
 
 from clientchecks.harness import skip
-from clientchecks.system import analysts, commands, mounts, sdks
+from clientchecks.system import analysts, commands, migration, mounts, sdks
 from clientchecks.system.tools import REGION, can_mount, find_aws
 from clientchecks.testdata import make_big, make_tree
 
@@ -30,6 +30,7 @@ CLIENTS = {
     "restic": (lambda _: shutil.which("restic"), commands.restic_checks),
     "s3fs-fuse": (lambda _: can_mount() and shutil.which("s3fs"), mounts.s3fs_checks),
     "javascript": (lambda _: shutil.which("npm"), sdks.javascript_checks),
+    "migration": (lambda route: route.data and find_boto3(), migration.migration_checks),
     "hadoop": (lambda _: shutil.which("mvn"), sdks.hadoop_checks),
 }
 

@@ -32,7 +32,7 @@ test('a user restores only the keys that it may write', async () => {
   const arn = 'arn:aws:s3:::' + Bucket;
   const user = await createUser('history', [
     { Effect: 'Allow', Action: ['s3:List*', 's3:Get*', 'cyx:*'], Resource: [arn, arn + '/*'] },
-    { Effect: 'Allow', Action: 's3:PutObject', Resource: arn + '/mine' }]);
+    { Effect: 'Allow', Action: 's3:PutObject', Resource: arn + '/mine', Condition: { StringEquals: { 's3:x-amz-server-side-encryption': 'AES256' } } }]);
   await as(user, async (tab) => {
     await tab.open('history', { bucket: Bucket, key: 'mine' });
     await tab.click(restoreFirst);

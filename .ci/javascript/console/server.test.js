@@ -8,6 +8,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { S3 } from '@aws-sdk/client-s3';
 import { startProvider } from './provider.js';
 
 async function freePorts(count) {
@@ -20,6 +21,7 @@ async function freePorts(count) {
 
 const { env } = process;
 const [port, consolePort] = await freePorts(2);
+const otherCluster = env.AWS_ENDPOINT_URL;
 const provider = await startProvider();
 Object.assign(env, { AWS_ENDPOINT_URL: `http://127.0.0.1:${port}`, CYX_CONSOLE: `http://127.0.0.1:${consolePort}` });
 env.CYX_TIMEOUT_MS ??= '180000';
@@ -76,6 +78,25 @@ test("single sign-on grants the policies of the user's groups", () => as(null, a
   assert.equal(await tab.page.evaluate(deletion, Bucket), 403);
   await assertIntact();
   tab.problems = tab.problems.filter((problem) => !problem.startsWith('request to ' + provider.url));
+}));
+
+test('root migrates a bucket from another cluster, and verifies it', () => as(root, async (tab) => {
+  const source = new S3({ region: 'us-east-1', endpoint: otherCluster, forcePathStyle: true });
+  const moved = `${Bucket}-moved`;
+  await source.createBucket({ Bucket: moved });
+  await source.putObject({ Bucket: moved, Key: 'key', Body: 'content' });
+  await tab.open('migrations');
+  for (const [Step, outcome] of [['DRY_RUN', 'to copy'], ['COPY', 'copied'], ['VERIFY_CONTENT', 'verified']]) {
+    await tab.click('Migrate buckets');
+    const values = { 'Source endpoint': otherCluster, 'Source access key': root.accessKeyId, 'Source secret key': root.secretAccessKey, Buckets: moved, Step };
+    for (const [label, value] of Object.entries(values)) await tab.fill(label, value);
+    await tab.submit('Start');
+    await tab.see(`1 version ${outcome} (7 B), 0 problems`);
+  }
+  assert.equal(await read(moved, 'key'), 'content');
+  await tab.checkAccessibility('migrations');
+  const audit = await tab.page.evaluate(() => fetch('api/v1/events?topics=cyx.audit').then((response) => response.text()));
+  assert.ok(audit.includes(otherCluster) && !audit.includes(root.secretAccessKey));
 }));
 
 test('root writes a checkpoint', () => as(root, async (tab) => {

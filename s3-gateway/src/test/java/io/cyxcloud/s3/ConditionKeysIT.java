@@ -268,7 +268,8 @@ class ConditionKeysIT {
     private void identity(String condition) {
         String document = document("", deny("s3:CreateBucket", condition));
         var parsed = IdentityPolicies.NONE.withSessionPolicy(document).sessionPolicy();
-        gateway.setPolicies("bob", new IdentityPolicies(Objects.requireNonNull(parsed), null));
+        gateway.setPolicies(
+                "bob", new IdentityPolicies(Objects.requireNonNull(parsed), null, false));
     }
 
     private void put(Consumer<PutObjectRequest.Builder> members) {

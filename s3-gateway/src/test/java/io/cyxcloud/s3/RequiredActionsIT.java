@@ -325,7 +325,8 @@ class RequiredActionsIT {
     private IdentityPolicies identity(String user, String statement) {
         var parsed =
                 IdentityPolicies.NONE.withSessionPolicy(document("", statement)).sessionPolicy();
-        IdentityPolicies policies = new IdentityPolicies(Objects.requireNonNull(parsed), null);
+        IdentityPolicies policies =
+                new IdentityPolicies(Objects.requireNonNull(parsed), null, false);
         gateway.setPolicies(user, policies);
         return policies;
     }

@@ -103,7 +103,8 @@ public final class KeyFile {
         rewrite(file, current, null, keys -> keys);
     }
 
-    private static KeySet rewrite(
+    // A file lock excludes only other processes, and throws within one.
+    private static synchronized KeySet rewrite(
             Path file,
             @Nullable Passphrase current,
             @Nullable Passphrase next,

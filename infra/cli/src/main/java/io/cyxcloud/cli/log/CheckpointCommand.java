@@ -1,12 +1,9 @@
 package io.cyxcloud.cli.log;
 
+import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.AdminOptions;
-import io.cyxcloud.server.admin.api.AdminClient;
-import io.cyxcloud.server.admin.api.None;
 import io.cyxcloud.server.admin.cluster.ClusterApi;
-import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,8 +25,6 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class CheckpointCommand implements Callable<Integer> {
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-
     @Spec private CommandSpec spec;
     @Mixin private AdminOptions options;
 
@@ -54,36 +49,15 @@ public final class CheckpointCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        try (AdminClient client = options.open("log")) {
-            long earlierMs =
-                    client.call(ClusterApi.LOG, None.VALUE).log().path("reportedMs").asLong();
-            if (earlierMs == 0) {
-                progress("waiting for a metadata instance that runs with log.checkpoints=true");
-            }
-            long endNs = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
-            long request =
-                    client.call(ClusterApi.CHECKPOINT, new ClusterApi.Checkpoint(truncate))
-                            .request();
-            String reason =
-                    "no metadata instance has responded; check that one runs with log.checkpoints=true";
-            while (System.nanoTime() - endNs < 0) {
-                ClusterApi.LogStatus status = client.call(ClusterApi.LOG, None.VALUE);
-                if (status.requestsDoneBefore() > request) {
-                    LogStatusCommand.print(spec, status, json);
-                    return 0;
-                }
-                if (status.log().path("reportedMs").asLong() != earlierMs) {
-                    String activity = status.log().path("activity").asText();
-                    String failure = status.log().path("failure").asText();
-                    progress(activity.isEmpty() ? failure : activity);
-                    reason = failure.isEmpty() ? "it is still in progress" : failure;
-                }
-                Thread.sleep(POLL_INTERVAL);
-            }
-            throw new OperatorException(
-                    "the checkpoint did not finish within %d s: %s. The request stays in effect; see 'cyxcloud log status'"
-                            .formatted(timeoutSeconds, reason));
-        }
+        ClusterApi.LogStatus status =
+                AdminJobs.run(
+                        options,
+                        ClusterApi.CHECKPOINT,
+                        new ClusterApi.Checkpoint(truncate, timeoutSeconds),
+                        ClusterApi.LogStatus.class,
+                        output -> output.lines().forEach(this::progress));
+        LogStatusCommand.print(spec, status, json);
+        return 0;
     }
 
     private void progress(String line) {

@@ -79,10 +79,7 @@ public final class MigrateCommand {
                 runs.check(RunMode.DRY_RUN);
                 return report.exitCode();
             }
-            if (delete
-                    && !yes
-                    && !Terminal.confirm(
-                            "Delete everything in these buckets that the source does not have")) {
+            if (delete && !yes && !Terminal.confirm(runs.deletionPrompt())) {
                 throw new OperatorException("nothing was migrated");
             }
             runs.start();

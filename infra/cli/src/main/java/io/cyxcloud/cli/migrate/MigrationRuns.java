@@ -1,6 +1,7 @@
 package io.cyxcloud.cli.migrate;
 
 import io.cyxcloud.cli.options.AdminJobs;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.server.admin.api.AdminClient;
 import io.cyxcloud.server.admin.api.AdminException;
 import io.cyxcloud.server.admin.migration.MigrationApi;
@@ -51,6 +52,12 @@ final class MigrationRuns {
         if (buckets.isEmpty()) {
             throw new OperatorException(source + " lists no buckets for this key pair; name them");
         }
+    }
+
+    String deletionPrompt() {
+        return Terminal.escape(
+                "Delete everything in %s that %s does not have"
+                        .formatted(String.join(", ", buckets), source));
     }
 
     void start() throws IOException, InterruptedException {

@@ -177,6 +177,7 @@ public final class BrokerOptions {
         }
         loader.setIfAbsent("kafka.topicPrefix", DevDirectory.topicPrefix(data()))
                 .setIfAbsent("ingest.keyFile", DevDirectory.keyFile(data()).toString())
+                .setIfAbsent("gateway.credentials", data().resolve("credentials").toString())
                 .setIfAbsent("placement.query", ports.queryServers())
                 .setIfAbsent("projection.jdbcUrl", DevDatabase.jdbcUrl(ports.database()))
                 .setIfAbsent("tls.certificate", certificate.certificate().toString())

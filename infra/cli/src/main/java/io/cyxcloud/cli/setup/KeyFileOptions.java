@@ -71,7 +71,10 @@ abstract class KeyFileOptions {
         }
     }
 
-    /** For commands that use the admin API if there is an endpoint, and otherwise the file. */
+    /**
+     * For commands that use the admin API if there is an endpoint or a running server, and
+     * otherwise the file.
+     */
     static final class Online extends KeyFileOptions {
         @Mixin AdminOptions admin = new AdminOptions();
 
@@ -87,7 +90,9 @@ abstract class KeyFileOptions {
 
         boolean usesApi() {
             if (file == null && current == null) {
-                return admin.remote().isPresent() || admin.cluster().hasOverrides();
+                return admin.remote().isPresent()
+                        || admin.cluster().hasOverrides()
+                        || admin.cluster().server().isPresent();
             }
             if (admin.isEndpointGiven() || admin.cluster().hasOverrides()) {
                 throw new OperatorException(

@@ -149,6 +149,23 @@ class TransferCommandsIT {
         assertThat(cli("rb", "--force", "s3://moves")).contains("3 object versions");
     }
 
+    @Test
+    void doesNotMoveNamesThatAFileSystemMayMerge(TestBucketClient objects) {
+        objects.put("A.jpg", 1);
+        objects.put("a.jpg", 1);
+        assertThat(
+                        Commands.output(
+                                1,
+                                "mv",
+                                "-r",
+                                "s3://" + objects.name(),
+                                directory.toString(),
+                                "--data",
+                                data))
+                .contains("nothing was moved");
+        assertThat(objects.keys()).hasSize(2);
+    }
+
     /** Uses {@code --direct}, which bypasses the cluster's gateway. */
     private void copyDirect(Path tree, String remote) throws IOException {
         write(tree.resolve("direct"), 3_000_000);

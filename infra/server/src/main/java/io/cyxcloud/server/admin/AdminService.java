@@ -1,5 +1,6 @@
 package io.cyxcloud.server.admin;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.server.admin.api.AdminClient;
 import io.cyxcloud.server.admin.api.AdminCluster;
 import io.cyxcloud.server.admin.api.AdminException;
@@ -24,6 +25,7 @@ import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -35,6 +37,7 @@ import java.util.stream.Stream;
 public final class AdminService {
     private final Map<String, Route<?, ?>> routes = new LinkedHashMap<>();
     private final AuditTrail audit;
+    private final AuditBudget selfService = new AuditBudget();
 
     public AdminService(List<Route<?, ?>> routes, AuditTrail audit) {
         this.audit = audit;
@@ -114,6 +117,16 @@ public final class AdminService {
                 : caller.isAllowed(endpoint.action(), "*");
     }
 
+    /** Returns whether a caller may be able to use an endpoint on some resource. */
+    public static boolean offers(Caller caller, Endpoint<?, ?> endpoint) {
+        return permits(caller, endpoint)
+                || (endpoint.access() == Endpoint.Access.RESOURCE
+                        && !caller.isDenied(endpoint.action(), "*")
+                        && caller.credential()
+                                .policies()
+                                .mayAllow(endpoint.action().toLowerCase(Locale.ROOT)));
+    }
+
     /**
      * Serves a request.
      *
@@ -142,10 +155,18 @@ public final class AdminService {
                 throw deny(caller, endpoint, permitted ? resource : "*");
             }
         }
+        if (endpoint.access() == Endpoint.Access.OWN
+                && caller.isDenied(endpoint.action(), route.resource().apply(request))) {
+            throw deny(caller, endpoint, route.resource().apply(request));
+        }
         if (endpoint.method() == Endpoint.Method.GET) {
             return route.handler().handle(caller, request);
         }
-        AuditTrail.Pending pending = audit.begin(caller, endpoint, Documents.redacted(request));
+        JsonNode recorded = Documents.redacted(request);
+        if (endpoint.access() == Endpoint.Access.OWN && !caller.isAllowed(endpoint.action(), "*")) {
+            selfService.charge(caller, recorded.toString().length());
+        }
+        AuditTrail.Pending pending = audit.begin(caller, endpoint, recorded);
         try {
             R response = route.handler().handle(caller, request);
             pending.end(200, "");

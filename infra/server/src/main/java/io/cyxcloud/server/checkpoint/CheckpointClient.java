@@ -81,7 +81,7 @@ public final class CheckpointClient implements AutoCloseable {
     }
 
     /** Requests a checkpoint. It is complete once {@code requestsDoneBefore} exceeds the result. */
-    public long submit(boolean truncate) throws InterruptedException {
+    private long submit(boolean truncate) throws InterruptedException {
         try (EventLog log =
                 new EventLog(kafka, "cyxcloud-checkpoint", EventLog.Limits.LOW_LATENCY)) {
             return append(log, new CheckpointRequested(truncate)).offset();

@@ -7,7 +7,6 @@ import io.cyxcloud.server.migration.core.MigrationProgress;
 import io.cyxcloud.server.migration.core.RunMode;
 import io.cyxcloud.server.s3client.http.RawS3Client;
 import io.cyxcloud.server.s3client.http.RejectedRequestException;
-import io.cyxcloud.server.s3client.http.S3Request;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ProtocolException;
@@ -52,18 +51,19 @@ public final class BucketMigration {
      */
     public BucketMigration(
             RawS3Client from,
+            String fromBucket,
             RawS3Client to,
             String bucket,
             RunMode mode,
             boolean deletes,
             RunLedger ledger)
             throws IOException {
-        RemoteBucket plain = new RemoteBucket(from, bucket, false, false);
+        RemoteBucket plain = new RemoteBucket(from, fromBucket, false, false);
         RemoteBucket own = new RemoteBucket(to, bucket, true, false);
         this.source =
                 new RemoteBucket(
                         from,
-                        bucket,
+                        fromBucket,
                         !SettingsMigration.versioning(plain).isEmpty(),
                         SettingsMigration.isLocked(plain));
         this.targetExists = own.head("") != null;
@@ -112,16 +112,7 @@ public final class BucketMigration {
     static void abortUploads(RawS3Client client, String bucket, RunLedger ledger)
             throws IOException {
         for (Map.Entry<String, String> upload : ledger.uploads().entrySet()) {
-            try {
-                var _ =
-                        client.call(
-                                S3Request.of("DELETE", bucket, upload.getValue())
-                                        .with("uploadId", upload.getKey()));
-            } catch (RejectedRequestException e) {
-                if (e.status() != 404) {
-                    throw e;
-                }
-            }
+            VersionCopier.abort(client, bucket, upload.getValue(), upload.getKey());
             ledger.uploads().remove(upload.getKey());
         }
     }
@@ -141,7 +132,7 @@ public final class BucketMigration {
     }
 
     private int migrate(ListingPage page, String finishedKey) throws IOException {
-        Map<String, List<ListedKeyVersion>> listed = byKey(corrected(page), finishedKey);
+        Map<String, List<ListedKeyVersion>> listed = byKey(page.versions(), finishedKey);
         Map<String, List<ListedKeyVersion>> prefetched =
                 targetExists ? Retries.of(_ -> target.prefetch(listed.keySet())) : Map.of();
         String splitKey = page.splitKey();
@@ -155,6 +146,11 @@ public final class BucketMigration {
                     if (atSource.isEmpty()) {
                         throw new ProtocolException("the source no longer lists it; migrate again");
                     }
+                    if (key.endsWith("/") && atSource.getFirst().sizeBytes() > 0) {
+                        ledger.note(
+                                key,
+                                "keys that end in a slash have content. SeaweedFS renames the object a to a/ once a/b exists, and may no longer serve it");
+                    }
                     List<ListedKeyVersion> atTarget = isRetry ? null : prefetched.get(key);
                     if (atTarget == null) {
                         atTarget = targetExists ? target.versionsOf(key) : List.of();
@@ -165,11 +161,6 @@ public final class BucketMigration {
                     }
                 });
         return listed.size();
-    }
-
-    /** SeaweedFS lists the object {@code a} as {@code a/} once {@code a/b} exists. */
-    private List<ListedKeyVersion> corrected(ListingPage page) throws IOException {
-        return page.versions();
     }
 
     /** Finds the keys that only the target has. If the counts agree, there are none. */
@@ -256,7 +247,7 @@ public final class BucketMigration {
                     key,
                     status == 412 || status == 404
                             ? "it changed during the run; migrate again"
-                            : String.valueOf(e.getMessage()));
+                            : "failed: " + e.getMessage());
             return false;
         }
     }

@@ -39,6 +39,19 @@ record KeyMigration(
                         ListingPage.oldestFirst(atSource),
                         atTarget.reversed(),
                         !source.versioned());
+        if (deletes
+                && !plan.blocked().isEmpty()
+                && atTarget.getFirst().marker()
+                && plan.extra().contains(atTarget.getFirst())) {
+            // A copied lifecycle rule has expired a key that was written again at the source.
+            removeExtra(atTarget.getFirst());
+            atTarget = atTarget.subList(1, atTarget.size());
+            plan =
+                    KeyPlan.of(
+                            ListingPage.oldestFirst(atSource),
+                            atTarget.reversed(),
+                            !source.versioned());
+        }
         VersionCopier copier = new VersionCopier(source, target, ledger);
         String after =
                 atTarget.isEmpty()
@@ -74,7 +87,7 @@ record KeyMigration(
                         ledger.problem(
                                 key,
                                 version.label()
-                                        + " is not copied, because this cluster has a newer one"));
+                                        + " is not copied, because this cluster has a newer one; delete the newer ones here to copy it"));
         if (plan.blocked().isEmpty()) {
             for (ListedKeyVersion version : plan.extra()) {
                 removeExtra(version);

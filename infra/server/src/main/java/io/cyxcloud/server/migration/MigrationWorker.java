@@ -212,7 +212,14 @@ public final class MigrationWorker implements AutoCloseable {
             String message = "internal error; see the console's log";
             try (RawS3Client source = open(store.decrypt(bucket, claimed.encryptedSource()));
                     RawS3Client target = openTarget()) {
-                new BucketMigration(source, target, bucket, RunMode.COPY, claimed.deletes(), ledger)
+                new BucketMigration(
+                                source,
+                                bucket,
+                                target,
+                                bucket,
+                                RunMode.COPY,
+                                claimed.deletes(),
+                                ledger)
                         .run();
                 state = MigrationState.FINISHED;
                 message = "";

@@ -11,6 +11,7 @@ import io.cyxcloud.server.s3client.http.RejectedRequestException;
 import io.cyxcloud.server.s3client.http.S3Request;
 import java.io.IOException;
 import java.net.ProtocolException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,12 @@ record RemoteBucket(RawS3Client client, String name, boolean versioned, boolean 
     byte @Nullable [] subresource(S3Request of, String subresource) throws IOException {
         try {
             byte[] document = client.read(of.with(subresource, ""));
-            return document.length == 0 ? null : document;
+            // SeaweedFS responds to a subresource that it does not know with a listing.
+            boolean isListing =
+                    new String(document, StandardCharsets.UTF_8)
+                            .stripTrailing()
+                            .endsWith("</ListBucketResult>");
+            return document.length == 0 || isListing ? null : document;
         } catch (RejectedRequestException e) {
             if (e.status() == 404
                     || e.status() == 501

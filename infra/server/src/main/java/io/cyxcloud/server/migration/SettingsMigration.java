@@ -107,16 +107,22 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
             }
             return;
         }
-        if (document == null || wanted.isEmpty()) {
-            return;
-        }
+
         Set<String> found =
                 canonical(setting, target.subresource(target.request("GET", ""), setting));
         if (found.equals(wanted)) {
             return;
         }
+        if (document == null || wanted.isEmpty()) {
+            ledger.problem(
+                    "",
+                    "the %s setting exists only here; remove it unless you want it"
+                            .formatted(setting));
+            return;
+        }
         if (!found.isEmpty()) {
-            throw new ProtocolException("this bucket already has a different one");
+            throw new ProtocolException(
+                    "this bucket already has a different one; remove that to copy it");
         }
         validate(setting, document);
         if (mode == RunMode.COPY) {

@@ -2,10 +2,12 @@ package io.cyxcloud.server.migration;
 
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.IsoTime;
+import io.cyxcloud.s3.protocol.core.Preconditions;
 import io.cyxcloud.s3.protocol.core.StorageClasses;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
 import io.cyxcloud.s3.request.ImportHeaders;
 import io.cyxcloud.server.migration.core.ListedKeyVersion;
+import io.cyxcloud.server.s3client.http.RawS3Client;
 import io.cyxcloud.server.s3client.http.RejectedRequestException;
 import io.cyxcloud.server.s3client.http.ResponseStream;
 import io.cyxcloud.server.s3client.http.S3Request;
@@ -137,6 +139,35 @@ record VersionCopier(RemoteBucket source, RemoteBucket target, RunLedger ledger)
                                 .readXml(post.with("uploads", "").withHeaders(headers))
                                 .childText("UploadId"));
         ledger.uploads().put(id, version.key());
+        try {
+            Headers written =
+                    target.client()
+                            .call(
+                                    post.with("uploadId", id).withHeaders(imported),
+                                    copyParts(version, id, byPart));
+            ledger.uploads().remove(id);
+            return written;
+        } catch (IOException e) {
+            abort(target.client(), target.name(), version.key(), id);
+            ledger.uploads().remove(id);
+            throw e;
+        }
+    }
+
+    static void abort(RawS3Client client, String bucket, String key, String uploadId)
+            throws IOException {
+        try {
+            var _ = client.call(S3Request.of("DELETE", bucket, key).with("uploadId", uploadId));
+        } catch (RejectedRequestException e) {
+            if (e.status() != 404) {
+                throw e;
+            }
+        }
+    }
+
+    /** Returns the document that completes the upload. */
+    private byte[] copyParts(ListedKeyVersion version, String id, boolean byPart)
+            throws IOException {
         XmlWriter parts = XmlWriter.document("CompleteMultipartUpload");
         long offset = 0;
         for (int number = 1; offset < version.sizeBytes(); number++) {
@@ -154,13 +185,7 @@ record VersionCopier(RemoteBucket source, RemoteBucket target, RunLedger ledger)
             parts.open("Part").text("PartNumber", part).text("ETag", sent.etag()).close();
             offset = sent.endOffset();
         }
-        Headers written =
-                target.client()
-                        .call(
-                                post.with("uploadId", id).withHeaders(imported),
-                                parts.finish().getBytes(StandardCharsets.UTF_8));
-        ledger.uploads().remove(id);
-        return written;
+        return parts.finish().getBytes(StandardCharsets.UTF_8);
     }
 
     private S3Request range(ListedKeyVersion version, long start) {
@@ -197,9 +222,16 @@ record VersionCopier(RemoteBucket source, RemoteBucket target, RunLedger ledger)
         }
     }
 
-    /** Opens a version's content. The ETag pins it, but is never taken for an MD5. */
+    /**
+     * Opens the listed content. SeaweedFS would compare If-Match with the current version instead.
+     */
     private ResponseStream open(ListedKeyVersion version, S3Request get) throws IOException {
-        return source.client()
-                .open(get.withHeaders(Map.of("if-match", '"' + version.etag() + '"')));
+        ResponseStream body = source.client().open(get);
+        if (!version.etag()
+                .equals(Preconditions.unquote(Objects.toString(body.headers().first("etag"))))) {
+            body.close();
+            throw new ProtocolException("its ETag is not the listed one; migrate again");
+        }
+        return body;
     }
 }

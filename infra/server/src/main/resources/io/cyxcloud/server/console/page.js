@@ -55,7 +55,7 @@ export class ApiError extends Error {
 /** The signed-in user: `name`, `arn`, `root`, `temporary`, `expiresMs` and the `allowed` endpoint ids. */
 export const session = {allowed: []};
 
-/** Returns whether the user's policies allow an endpoint of the admin API on all resources. */
+/** Returns whether the user's policies allow an endpoint of the admin API on some resource. */
 export const can = id => session.allowed.includes(id);
 
 export const csrfHeaders = () => ({'X-Cyx-Csrf': session.csrfToken ?? ''});

@@ -17,6 +17,7 @@ import io.cyxcloud.server.admin.api.Secret;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class LogAuditTrailTest {
@@ -60,7 +61,8 @@ class LogAuditTrailTest {
                 new Peer("192.0.2.1", true),
                 Caller.operator().head(),
                 "request",
-                0);
+                0,
+                UnaryOperator.identity());
     }
 
     private void change(Caller caller, String name) throws Exception {

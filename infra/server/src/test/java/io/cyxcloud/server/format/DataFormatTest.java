@@ -35,7 +35,7 @@ class DataFormatTest {
             Files.writeString(root.resolve(DATA.get(kind)), "data");
             kind.require(root);
         }
-        assertThat(root.resolve("node-format-6")).isEmptyFile();
+        assertThat(root.resolve("node-format-7")).isEmptyFile();
     }
 
     @Test
@@ -54,9 +54,9 @@ class DataFormatTest {
 
     @Test
     void rejectsANewerFormat() throws IOException {
-        Files.createFile(root.resolve("node-format-7"));
+        Files.createFile(root.resolve("node-format-8"));
         assertThatThrownBy(() -> DataFormat.NODE.require(root))
-                .hasMessageContaining("has data format 7");
+                .hasMessageContaining("has data format 8");
     }
 
     @Test

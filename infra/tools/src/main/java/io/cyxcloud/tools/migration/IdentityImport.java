@@ -29,7 +29,13 @@ import org.jspecify.annotations.Nullable;
  * Blocking; for one run.
  */
 public final class IdentityImport {
-    /** Marks the users that a second run may complete. */
+    /** The inline policy that locks an account until its import is complete. */
+    private static final String PENDING = "import-pending";
+
+    private static final String DENY_ALL =
+            "{\"Statement\":{\"Effect\":\"Deny\",\"Action\":\"*\",\"Resource\":\"*\"}}";
+
+    /** Marks the users of earlier runs. */
     private static final String DISPLAY_SUFFIX = " (from MinIO)";
 
     private static final PolicyApi.Holder USERS = PolicyApi.of(EntityKind.USER);
@@ -138,28 +144,39 @@ public final class IdentityImport {
         } else if (!existing.displayName().equals(name + DISPLAY_SUFFIX)) {
             throw AdminException.conflict("another user has this name");
         }
-        if (existing == null || List.of().equals(existing.keys())) {
-            for (var inline : account.inline().entrySet()) {
-                change(USERS.put(), new PolicyApi.Inline(name, inline.getKey(), inline.getValue()));
+        boolean hasKey = existing != null && !List.of().equals(existing.keys());
+        if (existing != null
+                && client.call(USERS.list(), new UserApi.Name(name)).policies().stream()
+                        .noneMatch(held -> held.policy().equals(PENDING))) {
+            if (!hasKey) {
+                throw AdminException.conflict(
+                        "it exists without a key, which may have been revoked. Delete the user to import it again");
             }
-            for (String policy : account.policies()) {
-                change(USERS.attach(), new PolicyApi.Binding(name, policy));
-            }
-            for (String group : account.groups()) {
-                change(UserApi.ADD_MEMBER, new UserApi.Membership(group, name));
-            }
-            change(UserApi.CREATE_KEY, new UserApi.NewKey(name, name, account.secret()));
-        } else {
             report.accept(
                     new MigrationFinding(
                             MigrationFinding.Level.NOTE,
                             "user",
                             name,
-                            "it was imported earlier, and keeps its secret and policies"));
+                            "it was imported earlier, and is not updated"));
+            return;
+        }
+        change(USERS.put(), new PolicyApi.Inline(name, PENDING, DENY_ALL));
+        for (var inline : account.inline().entrySet()) {
+            change(USERS.put(), new PolicyApi.Inline(name, inline.getKey(), inline.getValue()));
+        }
+        for (String policy : account.policies()) {
+            change(USERS.attach(), new PolicyApi.Binding(name, policy));
+        }
+        for (String group : account.groups()) {
+            change(UserApi.ADD_MEMBER, new UserApi.Membership(group, name));
+        }
+        if (!hasKey) {
+            change(UserApi.CREATE_KEY, new UserApi.NewKey(name, name, account.secret()));
         }
         if (!account.enabled()) {
             change(UserApi.UPDATE_KEY, new UserApi.KeyChange(name, AccessKeyStatus.INACTIVE));
         }
+        change(USERS.delete(), new PolicyApi.Binding(name, PENDING));
     }
 
     private UserApi.@Nullable User findUser(String name) throws IOException, InterruptedException {

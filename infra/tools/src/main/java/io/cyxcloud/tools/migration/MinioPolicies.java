@@ -7,12 +7,24 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Translates MinIO's policies, so that they grant no more here than they did there. Pure. */
 final class MinioPolicies {
     static final String ALL_OF_S3 =
             document("{\"Effect\":\"Allow\",\"Action\":\"s3:*\",\"Resource\":\"*\"}");
+
+    private static final List<String> VERSION_ACTIONS =
+            List.of(
+                    "s3:GetObjectVersion",
+                    "s3:DeleteObjectVersion",
+                    "s3:GetObjectVersionTagging",
+                    "s3:PutObjectVersionTagging",
+                    "s3:DeleteObjectVersionTagging",
+                    "s3:GetObjectVersionAttributes",
+                    "s3:ListBucketVersions");
 
     /** The policy's S3 part, which is null if it has none, and whether it has other actions. */
     record Translation(@Nullable String document, boolean dropsActions) {}
@@ -32,17 +44,19 @@ final class MinioPolicies {
                         "an Allow without Action would grant admin actions here");
             }
             ObjectNode copy = original.deepCopy();
-            if (isAllow(statement)) {
-                drops |= actions.stream().anyMatch(action -> !action.startsWith("s3:"));
-                ArrayNode s3 = copy.putArray("Action");
+            boolean allows = isAllow(statement);
+            if (!actions.isEmpty()) {
+                drops |= allows && actions.stream().anyMatch(action -> !action.startsWith("s3:"));
+                ArrayNode translated = copy.putArray("Action");
                 actions.stream()
-                        .map(action -> action.equals("*") ? "s3:*" : action)
-                        .filter(action -> action.startsWith("s3:"))
-                        .forEach(s3::add);
-                if (s3.isEmpty()) {
+                        .flatMap(action -> allows ? allowed(action) : denied(action))
+                        .distinct()
+                        .forEach(translated::add);
+                if (translated.isEmpty()) {
                     continue;
                 }
-            } else if (!copy.has("Resource") && !copy.has("NotResource")) {
+            }
+            if (!allows && !copy.has("Resource") && !copy.has("NotResource")) {
                 copy.put("Resource", "*");
             }
             kept.add(copy.toString());
@@ -77,6 +91,32 @@ final class MinioPolicies {
                         : noKeys
                                 + ",{\"Effect\":\"Deny\",\"Action\":\"*\",\"Resource\":\"*\",\"Condition\":{\"DateGreaterThan\":{\"aws:CurrentTime\":\"%s\"}}}"
                                         .formatted(expiry));
+    }
+
+    private static Stream<String> allowed(String action) {
+        return switch (action) {
+            case "*" -> Stream.of("s3:*");
+            case "s3:GetObject" -> Stream.of(action, "s3:GetObjectVersion");
+            default -> action.startsWith("s3:") ? Stream.of(action) : Stream.empty();
+        };
+    }
+
+    /**
+     * In MinIO, an action also covers requests that name a version. S3 has separate actions for
+     * those.
+     */
+    private static Stream<String> denied(String action) {
+        Pattern glob =
+                Pattern.compile(
+                        action.replaceAll("[^\\w:*]", ".").replaceAll("\\*+", ".*"),
+                        Pattern.CASE_INSENSITIVE);
+        return Stream.concat(
+                Stream.of(action),
+                VERSION_ACTIONS.stream()
+                        .filter(versioned ->
+                                !glob.matcher(versioned).matches()
+                                        && glob.matcher(versioned.replaceFirst("Versions?", ""))
+                                                .matches()));
     }
 
     private static String document(String statements) {

@@ -9,8 +9,10 @@ import java.net.HttpURLConnection;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.text.Normalizer;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
@@ -53,11 +55,20 @@ public final class Moves {
             List<TransferItem> items,
             TransferProgress progress) {
         Set<TransferLocation> targets = new HashSet<>();
+        Set<String> fileNames = new HashSet<>();
         for (TransferItem item : items) {
             TransferLocation target = to.resolve(item.name());
             if (!targets.add(target)) {
                 throw new OperatorException(
                         "several objects would be moved to " + target + "; nothing was moved");
+            }
+            if (target instanceof Local(Path file)
+                    && !fileNames.add(
+                            Normalizer.normalize(file.toString(), Normalizer.Form.NFC)
+                                    .toLowerCase(Locale.ROOT))) {
+                throw new OperatorException(
+                        "some file systems do not distinguish %s from another name; nothing was moved. Use cp, check the files, and then rm"
+                                .formatted(file));
             }
         }
         items.stream()

@@ -28,6 +28,13 @@ public record BucketAccess(@Nullable BucketPolicy policy, boolean restricted, Bu
      *     be allowed anything
      */
     public boolean allows(boolean owner, List<PolicyRequest> requests) {
+        for (PolicyRequest request : requests) {
+            // Only an administrator can permit backdating, and not the bucket's owner or policy.
+            if (request.action() == Action.IMPORT_OBJECT
+                    && request.requester().policies().evaluate(request) != Verdict.ALLOWED) {
+                return false;
+            }
+        }
         if (owner) {
             return requests.stream().allMatch(this::allowsOwner);
         }
@@ -96,9 +103,6 @@ public record BucketAccess(@Nullable BucketPolicy policy, boolean restricted, Bu
     }
 
     private boolean allowsOwner(PolicyRequest request) {
-        if (request.action() == Action.IMPORT_OBJECT) {
-            return allowsNonOwner(request); // Owning a bucket does not permit backdating in it.
-        }
         return request.requester().policies().evaluate(request) != Verdict.DENIED
                 && (request.action().isOwnerOnly() || verdict(request) != Verdict.DENIED);
     }

@@ -120,7 +120,9 @@ public final class BuiltInPolicies {
                     case READ_ONLY -> READS;
                     case READ_WRITE -> WRITES;
                     case ADMINISTRATOR ->
-                            all ? List.of("*", "cyx:*") : List.of("s3:*", "cyx:*", "admin:*");
+                            all
+                                    ? List.of("*", "cyx:*", "admin:*")
+                                    : List.of("s3:*", "cyx:*", "admin:*");
                     case DIAGNOSTICS ->
                             all
                                     ? List.of("admin:GetStatus")

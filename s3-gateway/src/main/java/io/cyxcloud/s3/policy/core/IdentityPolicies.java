@@ -8,10 +8,14 @@ import org.jspecify.annotations.Nullable;
  * The combined policies of a user or role: inline, attached, and inherited from groups.
  *
  * @param sessionPolicy the session policy, or null. Anything that it does not allow is denied
+ * @param restrictsBucketCreation whether creating a bucket is denied unless a statement allows it.
+ *     A Deny in a read-only document would also restrict an administrator in a read-only group
  */
 public record IdentityPolicies(
-        List<Statement> statements, @Nullable List<Statement> sessionPolicy) {
-    public static final IdentityPolicies NONE = new IdentityPolicies(List.of(), null);
+        List<Statement> statements,
+        @Nullable List<Statement> sessionPolicy,
+        boolean restrictsBucketCreation) {
+    public static final IdentityPolicies NONE = new IdentityPolicies(List.of(), null, false);
 
     public IdentityPolicies {
         statements = List.copyOf(statements);
@@ -24,7 +28,8 @@ public record IdentityPolicies(
      * @param document the session policy, as returned by {@link #check}
      */
     public IdentityPolicies withSessionPolicy(String document) {
-        return new IdentityPolicies(statements, IdentityPolicyParser.parse(document));
+        return new IdentityPolicies(
+                statements, IdentityPolicyParser.parse(document), restrictsBucketCreation);
     }
 
     /**
@@ -52,7 +57,12 @@ public record IdentityPolicies(
                 && evaluate(sessionPolicy, action, resource, values) != Verdict.ALLOWED) {
             return Verdict.DENIED;
         }
-        return evaluate(statements, action, resource, values);
+        Verdict verdict = evaluate(statements, action, resource, values);
+        return verdict == Verdict.NO_MATCH
+                        && restrictsBucketCreation
+                        && action.equals(Action.CREATE_BUCKET.text())
+                ? Verdict.DENIED
+                : verdict;
     }
 
     private static Verdict evaluate(
@@ -66,5 +76,10 @@ public record IdentityPolicies(
     /** Returns whether there is at least one Allow statement. */
     public boolean mayAllow() {
         return statements.stream().anyMatch(Statement::allow);
+    }
+
+    /** Returns whether an Allow names an action, in lower case, on any resource and condition. */
+    public boolean mayAllow(String action) {
+        return statements.stream().anyMatch(one -> one.allow() && one.matchesAction(action));
     }
 }

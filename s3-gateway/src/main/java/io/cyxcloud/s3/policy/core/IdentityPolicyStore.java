@@ -82,9 +82,7 @@ public final class IdentityPolicyStore {
      * bucket.
      */
     public IdentityPolicies ofFederated(List<String> names) {
-        List<Statement> statements = new ArrayList<>(ofPolicies(names).statements());
-        denyOtherBucketCreation(statements).ifPresent(statements::add);
-        return new IdentityPolicies(statements, null);
+        return new IdentityPolicies(ofPolicies(names).statements(), null, true);
     }
 
     /** Collects an entity's inline, attached and group policies. */
@@ -106,36 +104,14 @@ public final class IdentityPolicyStore {
         inline.forEach(policy -> statements.addAll(parsed.get(policy.document())));
         List<EntityRow> managed = attached.stream().flatMap(name -> policy(name).stream()).toList();
         managed.forEach(policy -> statements.addAll(parsed.get(policy.document())));
-        if (managed.stream().anyMatch(BuiltInPolicies::restrictsBucketCreation)) {
-            denyOtherBucketCreation(statements).ifPresent(statements::add);
-        }
-        return new IdentityPolicies(statements, null);
+        return new IdentityPolicies(
+                statements,
+                null,
+                managed.stream().anyMatch(BuiltInPolicies::restrictsBucketCreation));
     }
 
     private Optional<EntityRow> policy(String name) {
         return Optional.ofNullable(rows.get(Entity.policy(name))).or(() -> builtIn.get(name));
-    }
-
-    /**
-     * Denies the creation of the buckets that no Allow names. A Deny in the read-only document
-     * itself would also restrict an administrator who is in a read-only group.
-     */
-    private static Optional<Statement> denyOtherBucketCreation(List<Statement> statements) {
-        List<Statement> allows =
-                statements.stream()
-                        .filter(one -> one.allow() && one.matchesAction(Action.CREATE_BUCKET))
-                        .toList();
-        if (allows.stream().anyMatch(one -> one.inverted().resource())) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                new Statement(
-                        false,
-                        new Principals(true, List.of()),
-                        List.of(new Glob(Action.CREATE_BUCKET.text())),
-                        allows.stream().flatMap(one -> one.resources().stream()).toList(),
-                        List.of(),
-                        new Statement.Inverted(false, false, true)));
     }
 
     private static List<Statement> parseOrDenyAll(String document) {

@@ -66,16 +66,17 @@ public record Statement(
     }
 
     /**
-     * An Allow grants a {@code cyx:} action only through an Action that starts with {@code cyx:}.
-     * Policies written for S3 use {@code *} and NotAction without meaning to expose deleted data.
+     * An Allow grants a {@code cyx:} or {@code admin:} action only through an Action with that
+     * prefix. Policies written for AWS use {@code *} and NotAction without meaning to expose
+     * deleted data, or a join token and with it the root key.
      */
-    private boolean matchesAction(String action) {
-        if (allow && action.startsWith(Action.EXTENSION)) {
+    boolean matchesAction(String action) {
+        if (allow && (action.startsWith(Action.EXTENSION) || action.startsWith("admin:"))) {
+            String service = action.substring(0, action.indexOf(':') + 1);
             return !inverted.action
                     && actions.stream()
                             .anyMatch(named ->
-                                    named.pattern().startsWith(Action.EXTENSION)
-                                            && named.matches(action));
+                                    named.pattern().startsWith(service) && named.matches(action));
         }
         return actions.stream().anyMatch(pattern -> pattern.matches(action)) != inverted.action;
     }

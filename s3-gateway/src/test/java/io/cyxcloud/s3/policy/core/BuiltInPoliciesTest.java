@@ -96,4 +96,20 @@ class BuiltInPoliciesTest {
                         1));
         assertThat(verdict("administrator", "iam:createuser", "*")).isEqualTo(Verdict.NO_MATCH);
     }
+
+    @Test
+    void aConditionalAllowCreatesNoBucketsOtherwise() {
+        String document =
+                """
+                {"Statement": {"Effect": "Allow", "Action": "s3:*", "Resource": "*",
+                  "Condition": {"IpAddress": {"aws:SourceIp": "10.0.0.0/8"}}}}
+                """;
+        store.apply(
+                new IdentityEvent.EntityChanged(
+                        new CommandId(new UUID(0, 1)),
+                        EntityRow.of(Entity.policy("office"), "ab".repeat(32), "", document, 1),
+                        1));
+        assertThat(verdict("read-only office", "s3:createbucket", BUCKET))
+                .isEqualTo(Verdict.DENIED);
+    }
 }

@@ -11,6 +11,7 @@ import io.cyxcloud.server.pki.RootCredentials;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param head the request, for the condition keys of policies
  * @param nowMs the request time in Unix ms
+ * @param lookUp returns the credential with its current policies, or throws if it was revoked
  */
 public record Caller(
         Credential credential,
@@ -25,7 +27,8 @@ public record Caller(
         Peer peer,
         RequestHead head,
         String requestId,
-        long nowMs) {
+        long nowMs,
+        UnaryOperator<Credential> lookUp) {
     /** How the caller authenticated. */
     public enum Origin {
         ACCESS_KEY,
@@ -48,7 +51,23 @@ public record Caller(
                 new Peer("", true),
                 RequestHead.of("POST", "/", Headers.of(Map.of())),
                 UUID.randomUUID().toString(),
-                System.currentTimeMillis());
+                System.currentTimeMillis(),
+                UnaryOperator.identity());
+    }
+
+    /**
+     * Returns this caller as of now, for work that outlasts a request. Throws {@link
+     * AdminException} if its key is no longer valid.
+     */
+    public Caller refreshed() {
+        return new Caller(
+                lookUp.apply(credential),
+                origin,
+                peer,
+                head,
+                requestId,
+                System.currentTimeMillis(),
+                lookUp);
     }
 
     /** Returns the name for people: a user name, a role and its session, or {@code root}. */

@@ -1,5 +1,6 @@
 package io.cyxcloud.server.admin.bucket;
 
+import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.ObjectRow;
@@ -11,6 +12,7 @@ import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.auth.core.Authentication;
 import io.cyxcloud.s3.auth.core.PayloadMode;
 import io.cyxcloud.s3.auth.core.SigningMethod;
+import io.cyxcloud.s3.encryption.BodyEncryption;
 import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.Regions;
@@ -19,12 +21,14 @@ import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.UriCodec;
 import io.cyxcloud.server.admin.api.AdminCluster;
+import io.cyxcloud.server.admin.api.AdminException;
 import io.cyxcloud.server.admin.api.Caller;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +41,7 @@ public final class S3Permissions {
     private final RequestAuthorizer authorizer;
     private final Metadata metadata;
     private final BucketRow bucket;
+    private final Supplier<S3Permissions> current;
 
     /** Takes the cache of bucket policies, and the bucket's current row. */
     public S3Permissions(
@@ -47,6 +52,14 @@ public final class S3Permissions {
             BucketRow bucket) {
         this.metadata = metadata.pinnedTo(bucket);
         this.bucket = bucket;
+        this.current =
+                () ->
+                        new S3Permissions(
+                                metadata,
+                                policies,
+                                regions,
+                                caller.refreshed(),
+                                BucketRoutes.require(metadata, bucket.name()));
         // The headers and parameters of an admin request must not satisfy conditions on S3
         // requests.
         this.authorizer =
@@ -84,6 +97,11 @@ public final class S3Permissions {
                 Regions.of(cluster.config().gateway().region()),
                 caller,
                 bucket);
+    }
+
+    /** Returns the permissions under the caller's and the bucket's current policies. */
+    public S3Permissions refreshed() {
+        return current.get();
     }
 
     public BucketRow bucket() {
@@ -143,8 +161,8 @@ public final class S3Permissions {
     }
 
     /**
-     * Returns whether a version may be written again, as a PutObject with its tags and storage
-     * class.
+     * Returns whether a version may be written again, as a PutObject with its tags, encryption and
+     * storage class.
      */
     public boolean mayWrite(String key, ObjectVersion version) {
         Map<String, String> headers =
@@ -152,6 +170,10 @@ public final class S3Permissions {
         List<RequiredPermission> required =
                 new ArrayList<>(
                         List.of(new RequiredPermission(Action.PUT_OBJECT, key, null, true)));
+        headers.putAll(
+                version.encryption() instanceof Encryption.CustomerKeyEncryption
+                        ? Map.of("x-amz-server-side-encryption-customer-algorithm", "AES256")
+                        : BodyEncryption.responseHeadersFor(version.encryption()));
         if (!version.tags().isEmpty()) {
             headers.put(
                     "x-amz-tagging",

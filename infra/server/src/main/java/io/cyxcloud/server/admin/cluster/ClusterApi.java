@@ -3,6 +3,7 @@ package io.cyxcloud.server.admin.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.server.admin.api.Endpoint;
 import io.cyxcloud.server.admin.api.None;
+import io.cyxcloud.server.admin.job.JobApi;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,13 +65,10 @@ public final class ClusterApi {
 
     public record JoinCommand(String token, String command) {}
 
-    public record LogStatus(
-            JsonNode log, boolean failing, long requestsDoneBefore, String report) {}
+    public record LogStatus(JsonNode log, boolean failing, String report) {}
 
-    public record Checkpoint(boolean truncate) {}
-
-    /** The checkpoint is complete once the log's {@code requestsDoneBefore} exceeds this number. */
-    public record CheckpointTicket(long request) {}
+    /** The job waits for an hour by default. The request stays in effect if it ends earlier. */
+    public record Checkpoint(boolean truncate, @Nullable Integer timeoutSeconds) {}
 
     public static final Endpoint<StatusQuery, JsonNode> STATUS =
             Endpoint.get(
@@ -264,14 +262,14 @@ public final class ClusterApi {
                     None.class,
                     LogStatus.class,
                     "Return the size of the log, the newest checkpoint and the recovery point.");
-    public static final Endpoint<Checkpoint, CheckpointTicket> CHECKPOINT =
+    public static final Endpoint<Checkpoint, JobApi.Job> CHECKPOINT =
             Endpoint.post(
                     "requestCheckpoint",
                     "/log/checkpoint",
                     "admin:CreateCheckpoint",
                     Checkpoint.class,
-                    CheckpointTicket.class,
-                    "Request a checkpoint of the metadata.");
+                    JobApi.Job.class,
+                    "Request a checkpoint of the metadata. The job prints its stages, and its result is the log's status.");
 
     private ClusterApi() {}
 }

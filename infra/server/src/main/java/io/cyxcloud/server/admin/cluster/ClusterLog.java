@@ -109,10 +109,6 @@ final class ClusterLog implements AutoCloseable {
         return locked(() -> checkpoints().status());
     }
 
-    long requestCheckpoint(boolean truncate) throws IOException, InterruptedException {
-        return locked(this::checkpoints).submit(truncate);
-    }
-
     /**
      * Executes a membership command, and throws {@link OperatorException} unless it was applied.
      */

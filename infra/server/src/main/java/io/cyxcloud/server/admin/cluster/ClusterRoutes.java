@@ -10,8 +10,12 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.server.admin.api.AdminCluster;
 import io.cyxcloud.server.admin.api.AdminException;
+import io.cyxcloud.server.admin.api.Caller;
 import io.cyxcloud.server.admin.api.Documents;
 import io.cyxcloud.server.admin.api.Route;
+import io.cyxcloud.server.admin.job.JobApi;
+import io.cyxcloud.server.admin.job.Jobs;
+import io.cyxcloud.server.checkpoint.CheckpointClient;
 import io.cyxcloud.server.config.sections.RegionSection;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.status.CheckpointReport;
@@ -24,6 +28,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Implements the endpoints for status, nodes, machines and background work. */
@@ -59,10 +64,7 @@ public final class ClusterRoutes {
                                 (_, _) -> log(ClusterLog.of(cluster).checkpointStatus())),
                         Route.of(
                                 ClusterApi.CHECKPOINT,
-                                (_, request) ->
-                                        new ClusterApi.CheckpointTicket(
-                                                ClusterLog.of(cluster)
-                                                        .requestCheckpoint(request.truncate()))));
+                                (caller, request) -> checkpoint(cluster, caller, request)));
         return Stream.of(
                         own,
                         NodeRoutes.of(cluster),
@@ -157,12 +159,39 @@ public final class ClusterRoutes {
                 samples, Math.max(0, status.capacityBytes() - status.usedBytes()));
     }
 
+    private static JobApi.Job checkpoint(
+            AdminCluster cluster, Caller caller, ClusterApi.Checkpoint request)
+            throws IOException, InterruptedException {
+        KafkaAccess kafka = ClusterLog.of(cluster).kafka();
+        Duration timeout =
+                Duration.ofSeconds(Objects.requireNonNullElse(request.timeoutSeconds(), 3_600));
+        Jobs.Work work =
+                progress -> {
+                    try (CheckpointClient client = new CheckpointClient(kafka)) {
+                        if (client.status().atMs() == 0) {
+                            progress.print(
+                                    "waiting for a metadata instance that runs with log.checkpoints=true");
+                        }
+                        CheckpointStatus done =
+                                client.request(
+                                        request.truncate(),
+                                        timeout,
+                                        now ->
+                                                progress.print(
+                                                        now.activity().isEmpty()
+                                                                ? now.failure()
+                                                                : now.activity()));
+                        return new Jobs.Outcome("checkpoint " + done.checkpointNumber(), log(done));
+                    }
+                };
+        return Jobs.of(cluster).start(caller, ClusterApi.CHECKPOINT, "Write a checkpoint", work);
+    }
+
     private static ClusterApi.LogStatus log(CheckpointStatus status) {
         long nowMs = System.currentTimeMillis();
         return new ClusterApi.LogStatus(
                 StatusJson.of(status),
                 !status.failure().isEmpty() || !status.alerts(nowMs).isEmpty(),
-                status.requestsDoneBefore(),
                 CheckpointReport.text(status, nowMs));
     }
 }

@@ -41,15 +41,23 @@ public final class HistoryRoutes {
     public static List<Route<?, ?>> of(AdminCluster cluster) {
         return List.of(
                 Route.of(HistoryApi.WINDOW, (_, _) -> window(cluster)),
-                Route.of(
+                new Route<>(
                         HistoryApi.ACTIVITY,
+                        request -> PolicyRequest.arn(request.bucket()),
                         (caller, request) -> activity(cluster, caller, request)),
                 Route.of(HistoryApi.TRIM, (caller, request) -> trim(cluster, caller, request)),
                 Route.of(HistoryApi.SPACE, (_, _) -> space(cluster)),
-                Route.of(HistoryApi.DIFF, (caller, request) -> diff(cluster, caller, request)),
-                Route.of(HistoryApi.KEY, (caller, request) -> revisions(cluster, caller, request)),
-                Route.of(
+                new Route<>(
+                        HistoryApi.DIFF,
+                        request -> PolicyRequest.arn(request.bucket()),
+                        (caller, request) -> diff(cluster, caller, request)),
+                new Route<>(
+                        HistoryApi.KEY,
+                        request -> PolicyRequest.arn(request.bucket()),
+                        (caller, request) -> revisions(cluster, caller, request)),
+                new Route<>(
                         HistoryApi.RESTORE,
+                        request -> PolicyRequest.arn(request.bucket()),
                         (caller, request) -> restore(cluster, caller, request)));
     }
 

@@ -16,7 +16,10 @@ import java.util.List;
 /** Restores the keys that a caller's S3 permissions allow, and reports the others. */
 final class RestoreJob implements PointInTimeRestore.Guard {
     private static final int LISTED_MAX = 500;
-    private final S3Permissions permissions;
+
+    /** Replaced between batches, while no key is in flight. */
+    private S3Permissions permissions;
+
     private final HistoryApi.RestoreRequest request;
 
     RestoreJob(S3Permissions permissions, HistoryApi.RestoreRequest request) {
@@ -99,6 +102,7 @@ final class RestoreJob implements PointInTimeRestore.Guard {
         @Override
         public void keysScanned(long keyCount) {
             progress.set(keyCount, 0);
+            permissions = permissions.refreshed();
         }
     }
 }

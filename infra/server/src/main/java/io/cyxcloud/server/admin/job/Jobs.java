@@ -41,7 +41,10 @@ public final class Jobs implements AutoCloseable {
 
     /** Receives a job's progress and output. */
     public interface Progress {
-        /** Sets the number of finished items, and their total or 0. */
+        /**
+         * Sets the number of finished items, and their total or 0. Throws {@link AdminException} if
+         * the owner has lost access.
+         */
         void set(long done, long total);
 
         /** Adds a line to {@link JobApi#OUTPUT}. Blocks while the client is behind. */
@@ -88,7 +91,7 @@ public final class Jobs implements AutoCloseable {
                 .skip(ENDED_MAX)
                 .toList()
                 .forEach(entry -> entries.remove(entry.id));
-        Entry entry = new Entry(caller, endpoint.id(), description, work);
+        Entry entry = new Entry(caller, endpoint, description, work);
         entries.put(entry.id, entry);
         JobApi.Job started = entry.view(false);
         entry.thread.start();
@@ -146,6 +149,7 @@ public final class Jobs implements AutoCloseable {
         private final String id = UUID.randomUUID().toString();
         private final Caller owner;
         private final String kind;
+        private final String action;
         private final String description;
         private final Thread thread;
         private JobApi.State state = JobApi.State.RUNNING;
@@ -156,9 +160,10 @@ public final class Jobs implements AutoCloseable {
         private String message = "";
         private @Nullable JsonNode result;
 
-        private Entry(Caller owner, String kind, String description, Work work) {
+        private Entry(Caller owner, Endpoint<?, ?> endpoint, String description, Work work) {
             this.owner = owner;
-            this.kind = kind;
+            this.kind = endpoint.id();
+            this.action = endpoint.action();
             this.description = description;
             this.thread = Thread.ofVirtual().name("admin-job").unstarted(() -> run(work));
         }
@@ -186,6 +191,10 @@ public final class Jobs implements AutoCloseable {
 
         @Override
         public synchronized void set(long doneNow, long totalNow) {
+            Caller now = owner.refreshed();
+            if (now.isDenied(action, "*")) {
+                throw now.denial(action, "*");
+            }
             done = doneNow;
             total = totalNow;
         }

@@ -196,6 +196,7 @@ public final class MigrationRoutes {
                 RawS3Client target = worker.openTarget()) {
             new BucketMigration(
                             source,
+                            request.bucket(),
                             target,
                             request.bucket(),
                             request.mode(),

@@ -11,6 +11,7 @@ import io.cyxcloud.server.admin.api.AdminCluster;
 import io.cyxcloud.server.admin.api.AdminException;
 import io.cyxcloud.server.admin.api.Caller;
 import io.cyxcloud.server.admin.api.Route;
+import io.cyxcloud.server.admin.bucket.BucketRoutes;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.config.sections.ConsoleSection;
 import java.io.IOException;
@@ -27,7 +28,10 @@ public final class ShareRoutes {
 
     public static List<Route<?, ?>> of(AdminCluster cluster) {
         return List.of(
-                Route.of(ShareApi.CREATE, (caller, request) -> create(cluster, caller, request)));
+                new Route<>(
+                        ShareApi.CREATE,
+                        request -> BucketRoutes.objectArn(request.bucket(), request.key()),
+                        (caller, request) -> create(cluster, caller, request)));
     }
 
     private static ShareApi.ShareLink create(

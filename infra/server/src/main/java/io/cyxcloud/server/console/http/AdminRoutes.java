@@ -137,7 +137,7 @@ final class AdminRoutes {
                                         0,
                                         ConsoleLimits.STREAM_KEEPALIVE_MS,
                                         _ -> {
-                                            if (isStillAllowed(call, endpoint)) {
+                                            if (isStillAllowed(call, caller, endpoint)) {
                                                 writer.keepAlive();
                                             } else {
                                                 writer.onEnd();
@@ -159,10 +159,14 @@ final class AdminRoutes {
                 });
     }
 
-    /** A stream ends with its session, key or permission, and when its signature is too old. */
-    private boolean isStillAllowed(RoutingContext call, Endpoint<?, ?> endpoint) {
+    /** A stream ends with its session, key or permission. */
+    private boolean isStillAllowed(RoutingContext call, Caller caller, Endpoint<?, ?> endpoint) {
         try {
-            return AdminService.permits(authenticator.caller(call, new byte[0]), endpoint);
+            return AdminService.permits(
+                    caller.origin() == Caller.Origin.SESSION
+                            ? authenticator.session(call).caller()
+                            : caller.refreshed(),
+                    endpoint);
         } catch (AdminException | S3Exception e) {
             return false;
         }

@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -191,7 +192,18 @@ public final class Authenticator {
         if (!call.response().headWritten()) {
             call.response().putHeader("X-Request-Id", requestId);
         }
-        return new Caller(credential, origin, peer(call), head(call), requestId, clock.millis());
+        String token =
+                credential.session() == null
+                        ? null
+                        : call.request().getHeader("x-amz-security-token");
+        UnaryOperator<Credential> lookUp =
+                key ->
+                        resolve(key.accessKey(), key.secretKey(), token)
+                                .orElseThrow(() ->
+                                        AdminException.denied(
+                                                "the caller's key is no longer valid"));
+        return new Caller(
+                credential, origin, peer(call), head(call), requestId, clock.millis(), lookUp);
     }
 
     private static RequestHead head(RoutingContext call) {

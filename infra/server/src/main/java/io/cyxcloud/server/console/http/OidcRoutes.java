@@ -9,9 +9,11 @@ import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.UriCodec;
 import io.cyxcloud.server.admin.api.AdminException;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.console.core.SignInLimiter;
 import io.cyxcloud.server.error.OperatorException;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.WorkerExecutor;
 import io.vertx.core.http.Cookie;
 import io.vertx.core.http.CookieSameSite;
 import io.vertx.ext.web.Router;
@@ -37,7 +39,7 @@ public final class OidcRoutes implements ConsoleExtension, AutoCloseable {
     private static final long ATTEMPT_SECONDS = 600;
     private static final int SEED_BYTES = 32;
 
-    /** Anonymous requests wait for the provider, so they must not occupy all worker threads. */
+    /** Anonymous requests wait for the provider, so they have their own worker threads. */
     private static final int CONCURRENT_MAX = 8;
 
     private final OidcClient client;
@@ -45,6 +47,7 @@ public final class OidcRoutes implements ConsoleExtension, AutoCloseable {
     private final Map<String, String> policiesByGroup;
     private final SessionTokens tokens;
     private final SecureRandom random = new SecureRandom();
+    private final SignInLimiter attempts = new SignInLimiter(ConsoleLimits.FAILURES_MAX);
     private final Semaphore slots = new Semaphore(CONCURRENT_MAX);
 
     /**
@@ -87,13 +90,14 @@ public final class OidcRoutes implements ConsoleExtension, AutoCloseable {
 
     @Override
     public void addRoutes(Vertx vertx, Router router, Authenticator authenticator) {
+        WorkerExecutor workers = vertx.createSharedWorkerExecutor("oidc", CONCURRENT_MAX);
         router.get("/oidc/start")
                 .handler(call -> {
                     byte[] bytes = new byte[SEED_BYTES];
                     random.nextBytes(bytes);
                     String seed = Hashes.hex(bytes);
                     setCookie(call, seed, ATTEMPT_SECONDS);
-                    redirect(call, blocking(vertx, () -> client.authorizationUrl(seed)));
+                    redirect(call, blocking(workers, () -> client.authorizationUrl(seed)));
                 });
         router.get("/oidc/callback")
                 .handler(call -> {
@@ -117,9 +121,19 @@ public final class OidcRoutes implements ConsoleExtension, AutoCloseable {
                                                 + call.request().getParam("error", "no code")));
                         return;
                     }
+                    String address = authenticator.peer(call).address();
+                    if (!attempts.isAllowed(address, System.currentTimeMillis())) {
+                        redirect(
+                                call,
+                                Future.failedFuture("too many failed attempts. Wait a minute"));
+                        return;
+                    }
                     redirect(
                             call,
-                            blocking(vertx, () -> client.redeem(seed, code))
+                            blocking(workers, () -> client.redeem(seed, code))
+                                    .onFailure(_ ->
+                                            attempts.recordFailure(
+                                                    address, System.currentTimeMillis()))
                                     .map(user -> {
                                         begin(call, authenticator, user);
                                         return consoleUrl + "/";
@@ -152,11 +166,11 @@ public final class OidcRoutes implements ConsoleExtension, AutoCloseable {
         authenticator.begin(call, pair.accessKey(), pair.secret(), token, expiresMs);
     }
 
-    private <T> Future<T> blocking(Vertx vertx, Callable<T> work) {
+    private <T> Future<T> blocking(WorkerExecutor workers, Callable<T> work) {
         if (!slots.tryAcquire()) {
             return Future.failedFuture("too many sign-ins are waiting for the provider. Try again");
         }
-        return vertx.executeBlocking(work, false)
+        return workers.executeBlocking(work, false)
                 .andThen(_ -> slots.release())
                 .map(result -> Objects.requireNonNull(result));
     }

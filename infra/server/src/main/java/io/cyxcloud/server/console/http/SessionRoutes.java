@@ -70,7 +70,7 @@ final class SessionRoutes {
                 login.expiresMs(),
                 login.csrfToken(),
                 admin.endpoints().stream()
-                        .filter(endpoint -> AdminService.permits(caller, endpoint))
+                        .filter(endpoint -> AdminService.offers(caller, endpoint))
                         .map(Endpoint::id)
                         .toList());
     }

@@ -95,9 +95,12 @@ public record ListingPage(List<ListedKeyVersion> versions, Map<String, String> n
         }
         merged.addAll(first);
         merged.addAll(second);
-        return merged.reversed().stream()
-                .sorted(Comparator.comparing(ListedKeyVersion::latest))
-                .toList();
+        // SeaweedFS also marks an old null version as the latest.
+        return merged.isEmpty() || merged.getFirst().latest()
+                ? merged.reversed()
+                : merged.reversed().stream()
+                        .sorted(Comparator.comparing(ListedKeyVersion::latest))
+                        .toList();
     }
 
     private static String required(XmlElement parent, String name) {

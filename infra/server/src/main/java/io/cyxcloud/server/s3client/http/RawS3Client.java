@@ -29,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -211,7 +212,7 @@ public final class RawS3Client implements AutoCloseable {
         Exchange exchange =
                 begin(request.withHeaders(digest), Hashes.hex(Hashes.sha256().digest(body)));
         var _ =
-                body.length == 0
+                !Set.of("PUT", "POST").contains(request.method())
                         ? exchange.request().end()
                         : exchange.request().end(Buffer.buffer(body));
         return ResponseStream.await(exchange.response()).requireSuccess();

@@ -2,14 +2,18 @@
 import {child, s3, s3Xml, xml} from '../s3.js';
 
 /** Returns the root element of a setting, or null if it is not configured. */
-export function load(bucket, setting) {
-  return s3Xml('GET', {bucket, query: {[setting]: ''}}).catch(failure => {
-    if (failure.status === 404 && failure.code !== 'NoSuchBucket') return null;
-    throw failure;
-  });
-}
+export const load = (bucket, setting) => s3Xml('GET', {bucket, query: {[setting]: ''}}).catch(ifUnset);
 
-export const save = (bucket, setting, body) => s3('PUT', {bucket, query: {[setting]: ''}, body});
+const ifUnset = failure => (failure.status === 404 && failure.code !== 'NoSuchBucket' ? null : Promise.reject(failure));
+
+/** A part of the lifecycle setting that is not in its document. */
+const MINIMUM_HEADER = 'x-amz-transition-default-minimum-object-size';
+
+export async function save(bucket, setting, body) {
+  const request = {bucket, query: {[setting]: ''}};
+  const minimum = setting === 'lifecycle' && (await s3('GET', request).catch(ifUnset))?.headers.get(MINIMUM_HEADER);
+  return s3('PUT', {...request, body, headers: minimum ? {[MINIMUM_HEADER]: minimum} : {}});
+}
 
 /** Returns an element, or null if there is no value. */
 export const optional = (name, value) => (value ? xml(name, value) : null);

@@ -3,6 +3,7 @@ package io.cyxcloud.server.admin.job;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.value.RecordCopy;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.server.admin.api.AdminException;
 import io.cyxcloud.server.admin.api.Caller;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -31,7 +33,8 @@ class JobsTest {
                 operator.peer(),
                 operator.head(),
                 "id",
-                1);
+                1,
+                UnaryOperator.identity());
     }
 
     private static JobApi.Job end(Jobs jobs, JobApi.Job job) {
@@ -125,5 +128,25 @@ class JobsTest {
         JobOutput output = new JobOutput(Duration.ZERO);
         output.print("x".repeat(JobOutput.CHARS_MAX));
         assertThatThrownBy(() -> output.print("more")).hasMessageContaining("no longer reads");
+    }
+
+    @Test
+    void aJobStopsWhenItsKeyIsRevoked() {
+        UnaryOperator<Credential> revoked =
+                _ -> {
+                    throw AdminException.denied("revoked");
+                };
+        try (Jobs jobs = new Jobs()) {
+            JobApi.Job job =
+                    jobs.start(
+                            RecordCopy.with(user("a"), "lookUp", revoked),
+                            JobApi.CANCEL,
+                            "",
+                            progress -> {
+                                progress.set(1, 0);
+                                return ENDLESS.run(progress);
+                            });
+            assertThat(end(jobs, job).message()).isEqualTo("revoked");
+        }
     }
 }

@@ -11,6 +11,8 @@ import io.cyxcloud.server.admin.api.AdminException;
 import io.cyxcloud.server.admin.api.Documents;
 import io.cyxcloud.server.admin.api.Endpoint;
 import io.cyxcloud.server.admin.api.Route;
+import io.cyxcloud.server.admin.history.HistoryApi;
+import io.cyxcloud.server.admin.share.ShareApi;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.console.http.TestConsole.Browser;
 import io.vertx.core.Vertx;
@@ -47,18 +49,24 @@ class AdminRoutesTest {
         try (TestConsole console = console()) {
             console.keys.add("s3-only", FakeKeys.statement("Allow", "s3:*", "*"));
             Browser s3Only = console.browser("s3-only");
+            console.keys.add(
+                    "wildcard",
+                    FakeKeys.statement("Allow", "*", "*"),
+                    FakeKeys.statement("Deny", "iam:*", "*"));
+            Browser wildcard = console.browser("wildcard");
             console.keys.add("denied");
             Browser denied = console.browser("denied");
             for (Endpoint<?, ?> endpoint : console.admin.endpoints()) {
                 console.keys.add(
                         "denied",
-                        FakeKeys.statement("Allow", "*", "*"),
+                        FakeKeys.statement("Allow", endpoint.action(), "*"),
                         FakeKeys.statement("Deny", endpoint.action(), "*"));
                 assertThat(call(console, endpoint, Browser.ANONYMOUS))
                         .as(endpoint.id())
                         .isEqualTo(401);
                 assertThat(call(console, endpoint, denied)).as(endpoint.id()).isEqualTo(403);
                 if (endpoint.access() != Endpoint.Access.OWN) {
+                    assertThat(call(console, endpoint, wildcard)).as(endpoint.id()).isEqualTo(403);
                     assertThat(call(console, endpoint, s3Only)).as(endpoint.id()).isEqualTo(403);
                 }
             }
@@ -87,6 +95,47 @@ class AdminRoutesTest {
                                     .toList());
         }
         assertThat(served).hasSizeGreaterThan(routes.size() / 2);
+    }
+
+    @Test
+    void aDenyOnOneBucketAppliesToSelfServiceRoutes() throws Exception {
+        try (TestConsole console = new TestConsole(routes)) {
+            console.keys.add(
+                    "user",
+                    FakeKeys.statement("Allow", "admin:*", "*"),
+                    FakeKeys.statement("Deny", "admin:*", "arn:aws:s3:::100*"));
+            Browser user = console.browser("user");
+            for (Endpoint<?, ?> endpoint :
+                    List.of(
+                            HistoryApi.DIFF,
+                            HistoryApi.KEY,
+                            HistoryApi.ACTIVITY,
+                            HistoryApi.RESTORE,
+                            ShareApi.CREATE)) {
+                assertThat(call(console, endpoint, user)).as(endpoint.id()).isEqualTo(403);
+            }
+        }
+    }
+
+    @Test
+    void aUserWithoutPoliciesCannotFloodTheAuditLog() throws Exception {
+        try (TestConsole console = console()) {
+            console.keys.add("user");
+            Browser user = console.browser("user");
+            List<Integer> statuses = new ArrayList<>();
+            for (int i = 0; i < 40; i++) {
+                statuses.add(
+                        console.post(
+                                        Endpoint.PREFIX + "/jobs/cancel",
+                                        user,
+                                        "{\"id\":\"%s\"}".formatted("x".repeat(60_000)))
+                                .statusCode());
+            }
+            assertThat(statuses).startsWith(409).contains(429);
+            assertThat(console.audited)
+                    .filteredOn(line -> line.startsWith("user "))
+                    .hasSameSizeAs(served);
+        }
     }
 
     @Test

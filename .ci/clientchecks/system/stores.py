@@ -1,0 +1,113 @@
+"""Runs the stores of the migration checks, and describes their content for comparisons."""
+
+import contextlib
+import hashlib
+import os
+import time
+
+from clientchecks import conda
+from clientchecks.harness import CYXCLOUD, free_port, running
+
+ROOT, SECRET = "rootuser", "rootsecret"
+WAIT_SECONDS_MAX = 180
+PROPERTIES = (
+    "ETag LastModified ContentType CacheControl ContentEncoding Metadata"
+    " ObjectLockMode ObjectLockRetainUntilDate ObjectLockLegalHoldStatus"
+).split()
+
+
+def eventually(attempt):
+    """Repeats a function until it does not raise, and returns its result."""
+    deadline = time.monotonic() + WAIT_SECONDS_MAX
+    while True:
+        try:
+            return attempt()
+        except Exception:
+            if time.monotonic() > deadline:
+                raise
+            time.sleep(0.2)
+
+
+def program(name):
+    return os.path.join(conda.install("sources"), "bin", name)
+
+
+class Store(contextlib.ExitStack):
+    """A server on loopback: "cyxcloud", "minio" or "seaweedfs". It stops on exit."""
+
+    def __init__(self, boto3, kind, work, *flags):
+        super().__init__()
+        self.flags = flags
+        self.boto3, self.kind, self.port = boto3, kind, free_port()
+        self.endpoint = f"http://127.0.0.1:{self.port}"
+        self.directory = os.path.join(work, f"{kind}-{self.port}")
+        os.makedirs(self.directory)
+        self.s3 = self.client(ROOT, SECRET)
+
+    def client(self, key, secret):
+        from botocore.client import Config
+        from botocore.handlers import add_expect_header
+
+        s3 = self.boto3.client(
+            "s3",
+            "us-east-1",
+            endpoint_url=self.endpoint,
+            aws_access_key_id=key,
+            aws_secret_access_key=secret,
+            config=Config(signature_version="s3v4", retries={"max_attempts": 0}),
+        )
+        s3.meta.events.unregister("before-call.s3", add_expect_header)  # unreliable with these sources
+        return s3
+
+    def start(self):
+        command, env = getattr(self, "_" + self.kind)()
+        log = self.enter_context(open(self.directory + ".log", "ab"))
+        self.process = self.enter_context(running(command, log, env))
+        eventually(self.s3.list_buckets)
+
+    def kill(self):
+        self.process.kill()
+        self.process.wait()
+
+    def _cyxcloud(self):
+        # The variables of a development cluster are not for a server.
+        unset = [f"--unset={name}" for name in os.environ if name.startswith("CYXCLOUD_")]
+        keys = [f"CYXCLOUD_ROOT_ACCESS_KEY={ROOT}", f"CYXCLOUD_ROOT_SECRET_KEY={SECRET}"]
+        options = ["--address=127.0.0.1", f"--port={self.port}", self.directory]
+        return ["env", *unset, *keys, CYXCLOUD, "server", *options], {}
+
+    def _minio(self):
+        env = {"ROOT_USER": ROOT, "ROOT_PASSWORD": SECRET, "CI_CD": "on", "UPDATE": "off", "BROWSER": "off"}
+        command = [program("minio"), *self.flags, "server", f"--address=127.0.0.1:{self.port}"]
+        return [*command, self.directory], {f"MINIO_{name}": value for name, value in env.items()}
+
+    def _seaweedfs(self):
+        command = [program("weed"), "server", f"-dir={self.directory}", "-ip=127.0.0.1", "-s3"]
+        command += [f"-s3.port={self.port}", f"-s3.port.grpc={free_port()}", "-s3.port.iceberg=0"]
+        command += ["-master.volumeSizeLimitMB=64", "-volume.max=100", "-master.raftHashicorp"]
+        for role in ("master", "volume", "filer"):
+            command += [f"-{role}.port={free_port()}", f"-{role}.port.grpc={free_port()}"]
+        return command, {"AWS_ACCESS_KEY_ID": ROOT, "AWS_SECRET_ACCESS_KEY": SECRET}
+
+    def describe(self, **where):
+        """Returns what a client can see of one version."""
+        got = self.s3.get_object(**where)
+        tags = {tag["Key"]: tag["Value"] for tag in self.s3.get_object_tagging(**where)["TagSet"]}
+        got["Metadata"] = {name.lower(): value for name, value in got["Metadata"].items()}
+        return hashlib.sha256(got["Body"].read()).hexdigest(), tags, [got.get(name) for name in PROPERTIES]
+
+    def history(self, bucket, key):
+        """Describes the versions and the delete markers of a key, each newest first."""
+        page = self.s3.list_object_versions(Bucket=bucket, Prefix=key)
+        versions, markers = (
+            [one for one in page.get(kind, []) if one["Key"] == key] for kind in ("Versions", "DeleteMarkers")
+        )
+        return (
+            [self.describe(Bucket=bucket, Key=key, VersionId=one["VersionId"]) for one in versions],
+            [(one["IsLatest"], one["LastModified"].replace(microsecond=0)) for one in markers],
+        )
+
+    def etags(self, bucket):
+        """Returns the key and the ETag of every version, as listed."""
+        pages = self.s3.get_paginator("list_object_versions").paginate(Bucket=bucket)
+        return [(one["Key"], one["ETag"]) for page in pages for one in page.get("Versions", [])]

@@ -1,0 +1,30 @@
+#!/usr/bin/env bash
+# SeaweedFS 4.18, GetBucketWebsite on a bucket without a website.
+#
+# Expected: 404 NoSuchWebsiteConfiguration, or 501.
+# Behaviour: 200 with a listing of the bucket. A tool that copies settings takes that for the configuration.
+# Output seen: "200 ListBucketResult"
+#
+# Needs micromamba and curl. Uses loopback only, and ends by itself.
+set -euo pipefail
+
+work=$(mktemp -d)
+port=$((12000 + RANDOM % 8000))
+trap 'kill $(jobs -p) 2>/dev/null || true; wait 2>/dev/null; rm -rf "$work"' EXIT
+cd "$work"
+micromamba create -y -p "$work/env" -c conda-forge seaweedfs=4.18 >install.log 2>&1 ||
+  { cat install.log; exit 1; }
+mkdir data
+AWS_ACCESS_KEY_ID=user AWS_SECRET_ACCESS_KEY=password timeout -k 1 120 env/bin/weed server -dir=data -ip=127.0.0.1 \
+  -master.volumeSizeLimitMB=64 -master.port=$((port + 1)) -volume.port=$((port + 2)) -filer.port=$((port + 3)) \
+  -s3 -s3.port=$port -s3.port.iceberg=0 >server.log 2>&1 &
+
+s3() {
+  curl -s --aws-sigv4 aws:amz:us-east-1:s3 --user user:password -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' \
+    -H 'Content-Type: text/plain' "${@:2}" "http://127.0.0.1:$port/bucket$1"
+}
+s3 '' -f -X PUT --retry 60 --retry-delay 1 --retry-all-errors
+
+seen="$(s3 '?website=' -o body -w '%{http_code}') $(grep -oP '^<\K\w+' body)"
+echo "$seen"
+[[ $seen == '200 ListBucketResult' ]] || { echo "The behaviour has changed."; exit 1; }
