@@ -209,7 +209,8 @@ class ArchitectureTest {
     @Test
     void onlyListedClassesWriteFilesDirectly() {
         // pid, role and metrics files are written at every start; documents can be generated again
-        String disposable = "ChildProcess|DevCluster|ProcessMonitor|ManualCommand|SimulateCommand";
+        String disposable =
+                "ChildProcess|DevCluster|ProcessMonitor|ManualCommand|SimulateCommand|MigrationReport";
         String syncedAfterwards = "Salvage|ReconcileCommand";
         String writes = "write|writeString|move|copy|newOutputStream|newBufferedWriter";
         noClasses()

@@ -2,9 +2,8 @@ package io.cyxcloud.server.migration.core;
 
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.s3.protocol.core.Preconditions;
+import io.cyxcloud.s3.protocol.core.UriCodec;
 import io.cyxcloud.s3.protocol.core.XmlElement;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,7 +27,7 @@ public record ListingPage(List<ListedKeyVersion> versions, Map<String, String> n
         boolean truncated = required(root, "IsTruncated").equals("true");
         UnaryOperator<String> decode =
                 "url".equals(root.childText("EncodingType"))
-                        ? text -> URLDecoder.decode(text, StandardCharsets.UTF_8)
+                        ? text -> UriCodec.decode(text.replace("+", "%20"))
                         : UnaryOperator.identity();
         List<ListedKeyVersion> versions = new ArrayList<>();
         for (XmlElement entry : root.children()) {
