@@ -257,6 +257,8 @@ class VersionModelTest {
 
     private @Nullable Rejection violation(@Nullable Version version, WriteCondition condition) {
         return switch (condition) {
+            case WriteCondition.Imported _ ->
+                    throw new AssertionError("the model makes no imports");
             case Always _ -> null;
             case IfAbsent(String etag) ->
                     version == null || (etag != null && !etag.equals(version.etag))
