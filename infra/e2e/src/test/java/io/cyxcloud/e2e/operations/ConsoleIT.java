@@ -109,8 +109,19 @@ class ConsoleIT {
                     assertThat(change.get("key").asText()).isEqualTo("console/big");
                     assertThat(change.hasNonNull("before")).isFalse();
                 });
-        assertThat(console.getJson("history/activity" + range).findValuesAsText("firstKey"))
-                .containsExactly("console/big");
+        // A write is acknowledged before the transaction with its event commits.
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(
+                                        console.getJson(
+                                                        "history/activity?bucket=%s&fromMs=%d&toMs=%d"
+                                                                .formatted(
+                                                                        bucket,
+                                                                        beforeMs,
+                                                                        System.currentTimeMillis()))
+                                                .findValuesAsText("firstKey"))
+                                .containsExactly("console/big"));
         assertThat(console.getJson("status?asOf=" + beforeMs).get("nodes"))
                 .hasSize(cluster.nodeNames().size());
         assertThat(console.getJson("status?asOf=1").get("nodes")).isEmpty();
