@@ -2,12 +2,13 @@
 
 import concurrent.futures
 import multiprocessing
+import os
 
 import pyarrow
 from deltalake import DeltaTable, write_deltalake
 
 from clientchecks.current.shared import BUCKET
-from clientchecks.harness import require, require_equal
+from clientchecks.harness import CYXCLOUD, require, require_equal, run
 
 RECIPE = "deltalake 1.5"
 TABLE = f"s3://{BUCKET}/deltalake/concurrent"
@@ -51,4 +52,14 @@ def compact_checkpoint_and_vacuum():
     require_every_row()
 
 
-CHECKS = [concurrent_writers_lose_no_commit, compact_checkpoint_and_vacuum]
+def a_forked_table_changes_alone():
+    run(CYXCLOUD, "bucket", "fork", BUCKET, f"{BUCKET}-fork", "--endpoint", os.environ["AWS_ENDPOINT_URL"])
+    forked = DeltaTable(TABLE.replace(BUCKET, f"{BUCKET}-fork", 1), storage_options=OPTIONS)
+    forked.delete("id > 2")
+    write_deltalake(forked, pyarrow.table({"id": [-1]}), mode="append")
+    require(forked.vacuum(retention_hours=0, enforce_retention_duration=False, dry_run=False), "no file was removed")
+    require_equal(sorted(forked.to_pyarrow_table()["id"].to_pylist()), [-1, 0, 1, 2])
+    require_every_row()
+
+
+CHECKS = [concurrent_writers_lose_no_commit, compact_checkpoint_and_vacuum, a_forked_table_changes_alone]

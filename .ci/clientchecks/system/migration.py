@@ -1,14 +1,17 @@
 """Migrates a real MinIO and a real SeaweedFS into a server, which is killed along the way."""
 
 import datetime
+import hashlib
 import json
 import os
+import random
 import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 from clientchecks.harness import COMMAND_SECONDS_MAX, CYXCLOUD, check, raises, require, require_equal, run, write
-from clientchecks.system.stores import ROOT, SECRET, Store, eventually, program
+from clientchecks.system.replication import replication_checks
+from clientchecks.system.stores import ROOT, SECRET, Store, eventually, program, repeating
 
 MIB = 1 << 20
 PLAIN_KEYS = ["a b+c%d&ü", "empty", "directory/", "directory/file", "parts"]
@@ -25,9 +28,12 @@ def migration_checks(boto3, _endpoint, _tree, _big, work):
             moving = FromMinio(source, target)
             check("migration: a dry run changes nothing", moving.dry_run)
             check("migration: versions, locks and settings of MinIO", moving.copy)
-            check("migration: pause, two kills and an outage of the source", moving.interrupted)
+            check("migration: a bucket reads through before anything is copied", moving.read_through)
+            check("migration: a client works through two kills and an outage of the source", moving.interrupted)
+            check("snapshots: a throttled restore survives the same kills", moving.finish_restore)
             check("migration: differences are found, and only they are copied", moving.differences)
             check("migration: MinIO's keys work, with their restrictions", moving.identities)
+        replication_checks(boto3, target, work)
         if os.environ.get("CYX_LONG"):
             with Store(boto3, "minio", work) as source:
                 check("migration: at least as fast as rclone", FromMinio(source, target).speed)
@@ -144,40 +150,137 @@ class FromMinio(Migration):
         require_all(str(self.new.get_object_lock_configuration(Bucket="locked")), "'Days': 30")
         run("curl", "--fail", f"{self.target.endpoint}/plain/directory/file")
 
-    def await_status(self, condition):
+    def await_status(self, condition, bucket="many"):
         def read():
-            lines = [line for line in self.cli("status", "--json").splitlines() if '"bucket":"many"' in line]
-            status = json.loads(lines[0])
+            status = self.target.admin(f"migrations/show?bucket={bucket}")
             require(condition(status), f"{status}")
             return status
 
         return eventually(read)
 
-    def await_copied(self, count):
-        eventually(lambda: require(len(self.target.etags("many")) >= count, f"fewer than {count} versions"))
+    def keys(self, bucket, **options):
+        pages = self.new.get_paginator("list_objects_v2").paginate(Bucket=bucket, **options)
+        entries = [one for page in pages for one in page.get("Contents", []) + page.get("CommonPrefixes", [])]
+        return sorted(one.get("Key") or one["Prefix"] for one in entries)
+
+    def read_through(self):
+        self.bucket("live")
+        # These occupy all of the backfill's threads for minutes.
+        self.put_all("live", {f"0/{i}": 2 * MIB for i in range(16)})
+        self.put_all("live", {"gone/1": 1, "gone/2": 1, "kept/1": 1, "kept/2": 0, "replaced": 1})
+        self.put("live", "read", 300_000, Metadata={"colour": "blue"})
+        self.mc("anonymous", "set", "download", "old/live")
+        self.cli("start", "live", "--read-through", "--no-wait", "--rate", "256KiB")
+        self.target.admin("migrations/update", bucket="live", state="PAUSED")
+        where = {"Bucket": "live", "Key": "read"}
+        require_equal(*(s3.get_object(Range="bytes=7-99999", **where)["Body"].read() for s3 in (self.old, self.new)))
+        require_equal(self.target.describe(**where), self.source.describe(**where))
+        self.new.delete_objects(Bucket="live", Delete={"Objects": [{"Key": k} for k in ("gone/1", "gone/2", "kept/1")]})
+        self.new.copy_object(Bucket="live", Key="replaced", CopySource="live/kept/2")
+        run("curl", "--fail", f"{self.target.endpoint}/live/kept/2")
+        self.new.delete_bucket_policy(Bucket="live")
+        expected = ["0/", "kept/", "read", "replaced"]
+        require_equal(self.keys("live", Delimiter="/", MaxKeys=1), expected)
+        with raises(self.new.exceptions.ClientError):
+            self.new.list_object_versions(Bucket="live")
+        with raises(OSError):
+            self.target.admin("migrations/detach", bucket="live")
+
+        self.target.admin("migrations/update", bucket="live", state="RUNNING", rate=0)
+        self.await_status(lambda status: status["state"] == "FINISHED", "live")
+        with raises(self.new.exceptions.ClientError):
+            self.new.get_bucket_policy(Bucket="live")
+        self.cli("verify", "live", "--no-wait")
+        totals = self.await_status(lambda status: status["state"] == "FINISHED", "live")["summary"]["totals"]
+        require_equal((totals["versions"], totals["problems"]), (18, 0))
+        self.cli("detach", "live")
+        require_all(self.cli("start", "live", "--quick"), "0 versions copied", "clients have changed")
+        require_equal(self.keys("live", Delimiter="/"), expected)
+        require_equal(self.new.head_object(Bucket="live", Key="replaced")["ContentLength"], 0)
+
+    def use(self, model, changed, chance):
+        """Makes one random request to a key that the backfill reaches first or last."""
+        key = f"{chance.choice('az')}/1{chance.randrange(70):02}"
+        where, action = {"Bucket": "many", "Key": key}, chance.randrange(10)
+
+        def read():
+            try:
+                return '"' + hashlib.md5(self.new.get_object(**where)["Body"].read()).hexdigest() + '"'
+            except self.new.exceptions.NoSuchKey:
+                return None
+
+        if action == 0:
+            model[key] = eventually(lambda: self.new.put_object(Body=os.urandom(10), **where))["ETag"]
+            changed.add(key)
+        elif action == 1:
+            eventually(lambda: self.new.delete_object(**where))
+            model.pop(key, None)
+            changed.add(key)
+        elif action == 2:
+            listed = eventually(lambda: self.keys("many", Prefix=key[:3], MaxKeys=40))
+            require_equal(listed, sorted(one for one in model if one.startswith(key[:3])))
+        else:
+            require_equal((key, eventually(read)), (key, model.get(key)))
+
+    def begin_restore(self):
+        """The restore of a snapshot shares the migration's kills."""
+        self.new.create_bucket(Bucket="restored")
+        keys = [{"Key": f"{i:03}"} for i in range(300)]
+        with ThreadPoolExecutor(8) as threads:
+            list(threads.map(lambda key: self.new.put_object(Bucket="restored", Body=key["Key"], **key), keys))
+        self.target.admin("snapshots/create", bucket="restored", name="full")
+        self.new.delete_objects(Bucket="restored", Delete={"Objects": keys})
+        self.target.admin("snapshots/restore", bucket="restored", name="full", rate=1)
+
+    def finish_restore(self):
+        paused = self.target.admin("snapshots?bucket=restored")["restore"]
+        require(paused["state"] == "PAUSED" and 0 < paused["changed"] < 300, f"{paused}")
+        with raises(OSError):
+            self.target.admin("snapshots/delete", bucket="restored", name="full")
+        self.new.put_object(Bucket="restored", Key="300")  # A write after the start stays.
+        self.target.admin("snapshots/restore/update", bucket="restored", state="RUNNING", rate=0)
+        eventually(lambda: require_equal(self.target.admin("snapshots?bucket=restored")["restore"]["state"], "FINISHED"))
+        require_equal(self.keys("restored"), [f"{i:03}" for i in range(301)])
+        require_equal(self.new.get_object(Bucket="restored", Key="299")["Body"].read(), b"299")
 
     def interrupted(self):
-        self.bucket("many", versioned=True)
-        self.put_all("many", {f"a/{i}": 10 for i in range(990)})
+        self.bucket("many", ObjectLockEnabledForBucket=True)
+        self.put_all("many", {f"a/{i}": 10 for i in range(100, 200)} | {f"z/{i}": 10 for i in range(100, 160)})
+        model = {
+            key: '"' + hashlib.md5(self.old.get_object(Bucket="many", Key=key)["Body"].read()).hexdigest() + '"'
+            for key, _ in self.source.etags("many")
+        }
+        self.put_all("many", {f"ab/{i}": 10 for i in range(890)})
         for _ in range(60):  # spans two pages of the listing
-            self.put("many", "b", 100_000)
+            self.put("many", "b", 100_000, ObjectLockLegalHoldStatus="ON")
         self.put_parts("many", "c", [16 * MIB] * 4)  # takes minutes at this rate
-        self.cli("start", "many", "--no-wait", "--rate", "256KiB")
-        for _ in range(2):
-            self.await_copied(min(1050, max(990, len(self.target.etags("many"))) + 2))
-            self.target.kill()
-            self.target.start()
-            eventually(lambda: self.target.etags("many"))
-        eventually(lambda: self.cli("pause", "many"))
-        self.await_status(lambda status: status["state"] == "PAUSED" and not status["active"])
-        self.source.kill()
-        self.cli("throttle", "many", "0")
-        self.cli("resume", "many")
-        self.await_status(lambda status: "retrying" in status["message"])
-        self.source.start()
-        totals = self.await_status(lambda status: status["state"] == "FINISHED")["summary"]["totals"]
-        require_equal((totals["keys"], totals["problems"]), (992, 0))
-        require_equal(self.target.etags("many"), self.source.etags("many"))
+        self.begin_restore()
+        self.cli("start", "many", "--read-through", "--no-wait", "--rate", "256KiB")
+        seed, changed = random.getrandbits(32), set()
+        print(f"     seed {seed}", flush=True)
+        chance = random.Random(seed)
+        with repeating(lambda: self.use(model, changed, chance)):
+            for _ in range(2):
+                since_ms = time.time() * 1000
+                self.await_status(lambda status: status["active"] and status["updatedMs"] > since_ms + 3000)
+                self.target.kill()
+                self.target.start()
+            eventually(lambda: self.cli("pause", "many"))
+            self.target.admin("snapshots/restore/update", bucket="restored", state="PAUSED")
+            self.source.kill()
+            self.cli("throttle", "many", "0")
+            self.cli("resume", "many")
+            self.await_status(lambda status: "retrying" in status["message"])
+            self.source.start()
+            totals = self.await_status(lambda status: status["state"] == "FINISHED")["summary"]["totals"]
+            require_equal((totals["keys"], totals["problems"]), (1052, 0))
+            self.target.admin("migrations/detach", bucket="many")
+        require_equal([key for key in self.keys("many") if key[1:2] == "/"], sorted(model))
+        original, copied = self.source.etags("many"), self.target.etags("many")
+        require_equal([one for one in copied if one[0] not in changed or one in original], original)
+        newest, oldest = dict(reversed(copied)), dict(copied)
+        require(changed and all(newest[key] == model[key] for key in changed & model.keys()), "a write was lost")
+        require(dict(original).items() <= oldest.items(), "a copied version follows a new one")
         self.require_same("many", ["b", "c"])
 
     def differences(self):

@@ -1,9 +1,14 @@
-"""Runs the stores of the migration checks, and describes their content for comparisons."""
+"""Runs the stores of the migration and replication checks, and describes their content for comparisons."""
 
 import contextlib
 import hashlib
+import http.client
+import json
 import os
+import threading
 import time
+import urllib.request
+from concurrent.futures import ThreadPoolExecutor
 
 from clientchecks import conda
 from clientchecks.harness import CYXCLOUD, free_port, running
@@ -26,6 +31,25 @@ def eventually(attempt):
             if time.monotonic() > deadline:
                 raise
             time.sleep(0.2)
+
+
+@contextlib.contextmanager
+def repeating(*steps):
+    """Repeats each function on its own thread during the block, and then raises their failures."""
+    done = threading.Event()
+
+    def repeat(step):
+        while not done.wait(0.1):
+            step()
+
+    with ThreadPoolExecutor(len(steps)) as threads:
+        results = [threads.submit(repeat, step) for step in steps]
+        try:
+            yield
+        finally:
+            done.set()
+        for result in results:
+            result.result()
 
 
 def program(name):
@@ -64,6 +88,21 @@ class Store(contextlib.ExitStack):
         log = self.enter_context(open(self.directory + ".log", "ab"))
         self.process = self.enter_context(running(command, log, env))
         eventually(self.s3.list_buckets)
+
+    def admin(self, path, **body):
+        """Calls CyxCloud's admin API, which is much faster than a command. A body makes it a POST."""
+        from botocore.auth import S3SigV4Auth
+        from botocore.awsrequest import AWSRequest
+        from botocore.credentials import Credentials
+
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, timeout=60)) as gateway:
+            gateway.request("GET", "/_cyx/admin")
+            console = gateway.getresponse().headers["Location"].rstrip("/")
+        url, data = f"{console}/api/v1/{path}", json.dumps(body).encode() if body else None
+        request = AWSRequest("POST" if body else "GET", url, {"Content-Type": "application/json"}, data)
+        S3SigV4Auth(Credentials(ROOT, SECRET), "admin", "us-east-1").add_auth(request)
+        with urllib.request.urlopen(urllib.request.Request(url, data, dict(request.headers)), timeout=60) as response:
+            return json.load(response)
 
     def kill(self):
         self.process.kill()

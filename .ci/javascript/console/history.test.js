@@ -10,13 +10,20 @@ async function overwrite(Bucket, Key) {
   await s3.putObject({ Bucket, Key, Body: 'second' });
 }
 
+async function clickRestoreFirst(tab, bucket, key) {
+  await eventually(async () => {
+    await tab.open('history', { bucket, key }); // Events follow their commands.
+    assert.ok(await tab.has(restoreFirst));
+  });
+  await tab.click(restoreFirst);
+}
+
 test('root compares moments and restores a deleted object', async () => {
   const Bucket = await createBucket('history');
   await overwrite(Bucket, 'note');
   await s3.deleteObject({ Bucket, Key: 'note' });
   await as(root, async (tab) => {
-    await tab.open('history', { bucket: Bucket, key: 'note' });
-    await tab.click(restoreFirst);
+    await clickRestoreFirst(tab, Bucket, 'note');
     await tab.see('Restored 1 key');
     assert.equal(await read(Bucket, 'note'), 'first');
     await tab.open('history', { bucket: Bucket });
@@ -34,12 +41,10 @@ test('a user restores only the keys that it may write', async () => {
     { Effect: 'Allow', Action: ['s3:List*', 's3:Get*', 'cyx:*'], Resource: [arn, arn + '/*'] },
     { Effect: 'Allow', Action: 's3:PutObject', Resource: arn + '/mine', Condition: { StringEquals: { 's3:x-amz-server-side-encryption': 'AES256' } } }]);
   await as(user, async (tab) => {
-    await tab.open('history', { bucket: Bucket, key: 'mine' });
-    await tab.click(restoreFirst);
+    await clickRestoreFirst(tab, Bucket, 'mine');
     await tab.submit('Restore now');
     await tab.see('Restored 1 key');
-    await tab.open('history', { bucket: Bucket, key: 'other' });
-    await tab.click(restoreFirst);
+    await clickRestoreFirst(tab, Bucket, 'other');
     await tab.see('your policies do not allow it');
   });
   assert.equal(await read(Bucket, 'mine'), 'first');
@@ -139,3 +144,54 @@ test('root erases a key, which a user without the action cannot', async () => {
     await tab.checkAccessibility('erasures');
   });
 });
+
+test('root takes, compares, restores, forks, locks and schedules snapshots', () => as(root, async (tab) => {
+  const Bucket = await createBucket('tables');
+  await s3.putObject({ Bucket, Key: 'orders.csv', Body: 'first' });
+  const use = async (control, values, action) => {
+    await tab.open('snapshots', { bucket: Bucket });
+    await tab.click(control);
+    for (const [label, value] of Object.entries(values)) await tab.fill(label, value);
+    await tab.submit(action);
+  };
+  for (const Name of ['monday', 'spare']) await use('Take a snapshot', { Name }, 'Create');
+  await s3.putObject({ Bucket, Key: 'orders.csv', Body: 'second' });
+  await use('Delete spare', {}, 'Delete');
+  await assert.rejects(read(`${Bucket}--at--spare`, 'orders.csv'), { name: 'NoSuchBucket' });
+  await use('Fork monday', { 'New bucket': `${Bucket}-test` }, 'Create');
+  assert.equal(await read(`${Bucket}-test`, 'orders.csv'), 'first');
+  await use('Lock monday', { Days: '1' }, 'Lock');
+  await use('Set a schedule', {}, 'Save');
+  await tab.see('Every 24 hours, keeping 30');
+  assert.equal(await tab.has('Delete monday'), false);
+  await tab.checkAccessibility('snapshots');
+  await tab.click('Changes monday');
+  await tab.see('orders.csv');
+  await tab.submit('Close');
+  await use('Restore monday', {}, 'Restore now');
+  await tab.see('finished. 1 key compared, 1 changed');
+  assert.equal(await read(Bucket, 'orders.csv'), 'first');
+  await tab.open('objects', { bucket: `${Bucket}--at--monday` });
+  await tab.see('orders.csv');
+}));
+
+test('root replicates a bucket, pauses it and removes its target', () => as(root, async (tab) => {
+  const [Bucket, copy] = [await createBucket('primary'), await createBucket('standby')];
+  for (const name of [Bucket, copy]) await s3.putBucketVersioning({ Bucket: name, VersioningConfiguration: { Status: 'Enabled' } });
+  await overwrite(Bucket, 'key');
+  await tab.open('replication');
+  await tab.click('Add a target');
+  const values = {
+    Bucket, 'Target bucket': copy, 'Target endpoint': process.env.AWS_ENDPOINT_URL, 'Target access key': root.accessKeyId, 'Target secret key': root.secretAccessKey,
+  };
+  for (const [label, value] of Object.entries(values)) await tab.fill(label, value);
+  await tab.submit('Replicate');
+  await tab.see('up to date');
+  assert.equal(await read(copy, 'key'), 'second');
+  await tab.checkAccessibility('replication');
+  await tab.click(`Pause ${Bucket}`);
+  await tab.see('paused');
+  await tab.click(`Remove ${Bucket}`);
+  await tab.submit('Remove');
+  await assert.rejects(s3.getBucketReplication({ Bucket }), { name: 'ReplicationConfigurationNotFoundError' });
+}));

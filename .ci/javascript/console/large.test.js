@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { as, createBucket, root, s3 } from './harness.js';
+import { as, createBucket, read, root, s3 } from './harness.js';
 
 const { env } = process;
 const MANY_KEYS = env.CYX_LONG === '1' ? 1_000_000 : 3000;
@@ -53,8 +53,10 @@ async function timeFirstPage(bucket) {
   return performance.now() - startMs;
 }
 
+const buckets = [];
+
 test(`the first page of ${MANY_KEYS} keys loads within twice the time for 100`, async (t) => {
-  const buckets = [await bucketOf(100), await bucketOf(MANY_KEYS)];
+  buckets.push(await bucketOf(100), await bucketOf(MANY_KEYS));
   await as(root, async (tab) => {
     await tab.open('objects', { bucket: buckets[1] });
     const requests = [];
@@ -73,6 +75,31 @@ test(`the first page of ${MANY_KEYS} keys loads within twice the time for 100`, 
     assert.ok(manyMs <= 2 * fewMs, result);
   });
 });
+
+test(`snapshots and forks of ${MANY_KEYS} keys are usable at once`, (t) => as(root, async (tab) => {
+  const post = (...call) => tab.page.evaluate(async (path, body) => (await import('./page.js')).post(path, body), ...call);
+  const steps = [
+    ...buckets.map((bucket) => (name) => post('snapshots/create', { bucket, name })),
+    (Key) => s3.putObject({ Bucket: buckets[0], Key, Body: 'x' }),
+    async (name) => {
+      const { alias: Bucket } = await post('buckets/fork', { bucket: buckets[1], fork: `${buckets[1]}-${name}` });
+      assert.equal(await read(Bucket, keyOf(MANY_KEYS - 2)), 'x');
+      await s3.putObject({ Bucket, Key: keyOf(0), Body: 'y' });
+    }];
+  const times = steps.map(() => []);
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const [i, step] of steps.entries()) {
+      const startMs = performance.now();
+      await step(`round${round}`);
+      times[i].push(performance.now() - startMs);
+    }
+  }
+  const [fewMs, manyMs, putMs, forkMs] = times.map((all) => Number(median(all).toFixed(1)));
+  const result = `medians: snapshot ${fewMs} ms for 100 keys, ${manyMs} ms for ${MANY_KEYS}; PUT ${putMs} ms; fork, GET and PUT ${forkMs} ms`;
+  t.diagnostic(result);
+  // The targets are for a million keys. CloneLifetimeTest checks the number of rows written.
+  if (env.CYX_LONG === '1') assert.ok(manyMs <= 2 * fewMs && forkMs <= 100 * putMs, result);
+}));
 
 test('uploads 1 GiB', async (t) => {
   const at = { Bucket: await createBucket('large'), Key: 'large.bin' };

@@ -127,7 +127,9 @@ test('a lost disk raises an alert with a runbook, and is replaced as the page sa
   await assertIntact();
 }));
 
-test('root adds a machine, and a user with those actions drains and removes it', async () => {
+const LONG_ONLY = { skip: process.env.CYX_LONG !== '1' && 'takes 90 s; set CYX_LONG=1' };
+
+test('root adds a machine, and a user with those actions drains and removes it', LONG_ONLY, async () => {
   const user = await createUser('operator', [{ Effect: 'Allow', Action: ['admin:GetStatus', 'admin:DrainMachine', 'admin:RemoveMachine'], Resource: '*' }]);
   await as(root, async (tab) => {
     await tab.open('disks');

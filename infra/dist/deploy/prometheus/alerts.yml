@@ -216,3 +216,21 @@ groups:
           runbook: >-
             Until it succeeds, small objects exist only in the log, and erased objects remain in their packs. The
             gateway's log gives the cause. Run `cyxcloud status` to check that enough nodes accept shards.
+      - alert: CyxCloudReplicationBehind
+        expr: time() - max by (bucket) (cyxcloud_replication_recovery_point_seconds) > 900
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: "The replica of {{ $labels.bucket }} is more than 15 minutes behind"
+          runbook: >-
+            A failover would lose the writes since the recovery point. Run `cyxcloud replication status` for the
+            backlog and the latest failure. This is expected during the first copy of a large bucket.
+      - alert: CyxCloudSnapshotScheduleFailing
+        expr: cyxcloud_snapshot_schedules_failing > 0
+        for: 30m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Scheduled snapshots are not being taken"
+          runbook: >-
+            The console's log names the bucket and the cause. A bucket can have 500 snapshots and forks, and gets no
+            snapshots while it reads through to the source of a migration.

@@ -17,6 +17,7 @@ import io.cyxcloud.s3.iam.IamDirectory;
 import io.cyxcloud.s3.inventory.InventoryWriter;
 import io.cyxcloud.s3.logging.AccessLogObjectWriter;
 import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.RequestListener;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +79,8 @@ public final class S3Gateway implements AutoCloseable {
                 null,
                 listener,
                 null,
-                Probes.NONE);
+                Probes.NONE,
+                ReadThrough.NONE);
     }
 
     /**
@@ -97,7 +99,8 @@ public final class S3Gateway implements AutoCloseable {
             @Nullable PackedBodies packs,
             RequestListener listener,
             @Nullable IamDirectory directory,
-            Probes probes) {
+            Probes probes,
+            ReadThrough readThrough) {
         Backend backend =
                 new Backend(
                         metadata,
@@ -115,7 +118,8 @@ public final class S3Gateway implements AutoCloseable {
                         config.customerKeysInClear(),
                         config.lifecycleDayMs(),
                         config.notificationTargets(),
-                        config.bucketsPerUserMax());
+                        config.bucketsPerUserMax(),
+                        readThrough);
         S3Dispatcher dispatcher =
                 new S3Dispatcher(
                         config.addressing(),

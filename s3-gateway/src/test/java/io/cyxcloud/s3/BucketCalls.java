@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 
 /** Configures buckets and reads the settings back, for {@link ResponseModelIT}. */
@@ -48,6 +49,7 @@ final class BucketCalls {
         lifecycle();
         website();
         deliveries();
+        replication();
         notifications();
     }
 
@@ -57,6 +59,39 @@ final class BucketCalls {
         s3.createBucket(b -> b.bucket(BUCKET + "2"));
         s3.headBucket(b -> b.bucket(BUCKET));
         s3.listBuckets(b -> b.prefix(BUCKET).maxBuckets(1));
+    }
+
+    private void replication() {
+        ValidRequests.registerTarget(gateway.placement().metadata(), BUCKET);
+        String common =
+                """
+                <ID>r</ID><Priority>1</Priority><Status>Enabled</Status>
+                <DeleteMarkerReplication><Status>Disabled</Status></DeleteMarkerReplication>
+                <ExistingObjectReplication><Status>Enabled</Status></ExistingObjectReplication>
+                <SourceSelectionCriteria>
+                <SseKmsEncryptedObjects><Status>Enabled</Status></SseKmsEncryptedObjects>
+                <ReplicaModifications><Status>Disabled</Status></ReplicaModifications>
+                </SourceSelectionCriteria>
+                <Destination><Bucket>arn:aws:s3:::target</Bucket><StorageClass>GLACIER</StorageClass>
+                <EncryptionConfiguration><ReplicaKmsKeyID>k</ReplicaKmsKeyID></EncryptionConfiguration>
+                </Destination>\
+                """;
+        for (String filter :
+                List.of(
+                        "<Filter>" + TAG + "</Filter>",
+                        "<Filter><And><Prefix>k</Prefix>" + TAG + "</And></Filter>",
+                        "<Filter><Prefix>k</Prefix></Filter>",
+                        "<Prefix>k</Prefix>")) {
+            put(
+                    "replication",
+                    "ReplicationConfiguration",
+                    "<Role>r</Role><Rule>" + filter + common + "</Rule>");
+            s3.getBucketReplication(b -> b.bucket(BUCKET));
+        }
+        s3.putObject(
+                b -> b.bucket(BUCKET).key("k").checksumAlgorithm("CRC32"), RequestBody.empty());
+        s3.headObject(b -> b.bucket(BUCKET).key("k"));
+        s3.getObjectAsBytes(b -> b.bucket(BUCKET).key("k"));
     }
 
     private void access() {

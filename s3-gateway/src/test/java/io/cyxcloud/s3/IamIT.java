@@ -16,6 +16,7 @@ import io.cyxcloud.s3.iam.IamDirectory;
 import io.cyxcloud.s3.iam.WebIdentities;
 import io.cyxcloud.s3.identity.UserCredentials;
 import io.cyxcloud.s3.policy.core.AccountId;
+import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.RequestListener;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.io.IOException;
@@ -119,7 +120,8 @@ class IamIT {
                                                 CompletableFuture.completedFuture(
                                                         audited.add(event)),
                                         System::currentTimeMillis)),
-                        Probes.NONE);
+                        Probes.NONE,
+                        ReadThrough.NONE);
         root = iam(ROOT.accessKey(), ROOT.secretKey());
     }
 

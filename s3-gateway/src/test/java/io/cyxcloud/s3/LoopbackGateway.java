@@ -9,6 +9,7 @@ import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.http.Probes;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
+import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.RequestListener;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.io.IOException;
@@ -77,7 +78,8 @@ final class LoopbackGateway implements AutoCloseable {
                         null,
                         listener,
                         null,
-                        probes);
+                        probes,
+                        ReadThrough.NONE);
         endpoint = URI.create("http://127.0.0.1:" + gateway.port());
         s3 = client(ROOT);
     }

@@ -10,6 +10,7 @@ import io.cyxcloud.s3.body.RequestBody;
 import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.protocol.core.StorageClasses;
 import io.cyxcloud.s3.request.Backend;
+import io.cyxcloud.s3.request.ReadThrough;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +45,8 @@ final class MemoryBackend {
                 customerKeysInClear,
                 Lifecycle.DAY_MS,
                 Set.of(),
-                0);
+                0,
+                ReadThrough.NONE);
     }
 
     /**
@@ -74,7 +76,8 @@ final class MemoryBackend {
                 false,
                 Lifecycle.DAY_MS,
                 Set.of("target"),
-                0);
+                0,
+                ReadThrough.NONE);
     }
 
     /** Returns a request body with the given text. */

@@ -85,6 +85,7 @@ final class ProbedGateway {
         prepare(new Probe("PUT", "/bucket/source", Map.of(), ValidRequests.CONTENT));
         prepare(new Probe("PUT", ValidRequests.UNLOCKED, Map.of(), ""));
         prepare(valid("PutObjectAnnotation"));
+        ValidRequests.registerTarget(initial.metadata(), "bucket");
         prepare(valid("PutBucketPolicy"));
         prepare(valid("PutBucketInventoryConfiguration"));
         openUpload();

@@ -1,11 +1,19 @@
 package io.cyxcloud.s3;
 
+import io.cyxcloud.events.bucket.BucketCommand;
+import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.operations.core.ApiOperation;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import io.cyxcloud.s3.protocol.core.Query;
+import io.cyxcloud.s3.replication.ReplicationConfiguration;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /** For each operation, a request that is valid in the initial state of {@link ProbedGateway}. */
 final class ValidRequests {
@@ -58,6 +66,20 @@ final class ValidRequests {
                                 ? "/bucket/source"
                                 : api.route().path().replace("/b", bucket);
         return new Probe(api.route().method(), path, fields, body);
+    }
+
+    /** Lets a bucket replicate to the bucket {@code target}, as an operator would. */
+    static void registerTarget(Metadata metadata, String bucket) {
+        metadata.execute(
+                new BucketCommand.ConfigureBucket(
+                        new CommandId(UUID.randomUUID()),
+                        bucket,
+                        BucketSetting.REPLICATION_TARGET,
+                        Bytes.EMPTY,
+                        0,
+                        metadata.bucket(bucket).orElseThrow().bucket(),
+                        null,
+                        List.of(ReplicationConfiguration.targetKey("target"))));
     }
 
     private static Map<String, String> extraFields(String operation) {
@@ -145,6 +167,8 @@ final class ValidRequests {
             case "OwnershipControls" ->
                     "<Rule><ObjectOwnership>ObjectWriter</ObjectOwnership></Rule>";
             case "PublicAccessBlockConfiguration" -> "";
+            case "ReplicationConfiguration" ->
+                    "<Rule><Status>Enabled</Status><Destination><Bucket>arn:aws:s3:::target</Bucket></Destination></Rule>";
             case "RequestPaymentConfiguration" -> "<Payer>BucketOwner</Payer>";
             case "RestoreRequest" -> "<Days>1</Days>";
             case "Retention" ->

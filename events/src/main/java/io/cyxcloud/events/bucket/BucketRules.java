@@ -9,12 +9,23 @@ import org.jspecify.annotations.Nullable;
  * @param objectLock whether versions may have a retention or a legal hold; cannot be disabled again
  * @param defaultRetention retention for new versions whose writer specifies none; null for no
  *     default
+ * @param replicated whether the bucket has a replication configuration
  */
 public record BucketRules(
         long revision,
         BucketVersioning versioning,
         boolean objectLock,
-        @Nullable DefaultRetention defaultRetention) {
+        @Nullable DefaultRetention defaultRetention,
+        boolean replicated) {
+    /** Sets {@code replicated} to false. */
+    public BucketRules(
+            long revision,
+            BucketVersioning versioning,
+            boolean objectLock,
+            @Nullable DefaultRetention defaultRetention) {
+        this(revision, versioning, objectLock, defaultRetention, false);
+    }
+
     /** The rules of a newly created bucket. */
     public static final BucketRules NONE =
             new BucketRules(0, BucketVersioning.UNVERSIONED, false, null);

@@ -26,7 +26,13 @@ public enum BucketSetting {
     /** The name of a storage class, in UTF-8. */
     DEFAULT_STORAGE_CLASS,
     /** The state of the latest migration into the bucket, in JSON. Not an S3 setting. */
-    MIGRATION;
+    MIGRATION,
+    /** The replication target and its progress, in JSON. Not an S3 setting. */
+    REPLICATION_TARGET,
+    /** The schedule of snapshots, in JSON. Not an S3 setting. */
+    SNAPSHOT_SCHEDULE,
+    /** The state of the latest restore of a snapshot, in JSON. Not an S3 setting. */
+    SNAPSHOT_RESTORE;
 
     /** Maximum document size. S3's largest document, a lifecycle with 1,000 rules, fits. */
     public static final int DOCUMENT_BYTES_MAX = 256 << 10;

@@ -5,9 +5,11 @@ import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.object.Encryption.KmsEncryption;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CloneStep;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.RecordCopy;
+import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.StreamId;
@@ -779,4 +781,74 @@ public sealed interface ObjectCommand {
      */
     record AdvancePurge(CommandId commandId, long backedUpMs, long purgedOffset)
             implements ObjectCommand {}
+
+    /** Commands about a snapshot or fork of the bucket. */
+    sealed interface ForClone extends ForBucket {
+        BucketId id();
+    }
+
+    /**
+     * Cuts the bucket in this partition, and pauses its writes until the other partitions have done
+     * so.
+     *
+     * @param id the new snapshot or fork
+     * @param name the name of the snapshot, or the bucket name of the fork
+     * @param snapshot the snapshot whose cut is used instead, which needs no pause
+     */
+    record CreateClone(
+            CommandId commandId,
+            BucketId bucket,
+            BucketId id,
+            String name,
+            @Nullable BucketId snapshot)
+            implements ForClone {}
+
+    /**
+     * Advances a snapshot or fork of the bucket.
+     *
+     * @param id the snapshot or fork
+     * @param step the change
+     * @param lockedUntilMs the end of the lock, Unix ms; 0 for other steps
+     */
+    record ChangeClone(
+            CommandId commandId, BucketId bucket, BucketId id, CloneStep step, long lockedUntilMs)
+            implements ForClone {}
+
+    /**
+     * Commits a snapshot's object as a new version, which shares its data.
+     *
+     * @param snapshot a snapshot of the bucket
+     * @param etag the ETag that the current object must have; null if there must be none
+     */
+    record RestoreFromSnapshot(
+            CommandId commandId,
+            BucketId bucket,
+            String key,
+            BucketId snapshot,
+            @Nullable String etag,
+            RequestOrigin origin)
+            implements ForKey {}
+
+    /**
+     * Marks a key as changed during a read-through migration. Imports of it are rejected from then
+     * on.
+     */
+    record ClaimKey(CommandId commandId, BucketId bucket, String key, RequestOrigin origin)
+            implements ForKey {}
+
+    /**
+     * Stores the outcome of an attempt to replicate a version. It stays pending if it has changed
+     * since.
+     *
+     * @param version the version or delete marker
+     * @param state the outcome, with the revision that was sent
+     */
+    record RecordReplication(
+            CommandId commandId,
+            BucketId bucket,
+            String key,
+            ExactVersion version,
+            ReplicationState state,
+            RequestOrigin origin)
+            implements ForVersion {}
 }

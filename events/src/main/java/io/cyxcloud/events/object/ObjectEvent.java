@@ -5,14 +5,17 @@ import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.object.Encryption.KmsEncryption;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Clone;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.RecordCopy;
+import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.WrappedKey;
 import java.util.List;
 import java.util.Map;
@@ -518,4 +521,28 @@ public sealed interface ObjectEvent {
             this(bucket, rules, null, null);
         }
     }
+
+    /**
+     * A snapshot or fork of the bucket was created, confirmed, locked or dropped in this partition.
+     *
+     * @param after its new state
+     */
+    record CloneChanged(BucketId bucket, Clone after) implements ObjectEvent {}
+
+    /** A key no longer follows the source of its bucket's migration. */
+    record KeyClaimed(BucketId bucket, String key, RequestOrigin origin) implements OfKey {}
+
+    /**
+     * A version was replicated, could not be replicated, or is a replica.
+     *
+     * @param version the version or delete marker
+     * @param state its new state
+     */
+    record ReplicationRecorded(
+            BucketId bucket,
+            String key,
+            ExactVersion version,
+            ReplicationState state,
+            RequestOrigin origin)
+            implements OfKey {}
 }

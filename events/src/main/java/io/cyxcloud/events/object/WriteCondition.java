@@ -37,7 +37,18 @@ public sealed interface WriteCondition {
      * @param afterEtag that version's ETag, because a null version is replaced under its name;
      *     empty for a delete marker
      * @param etag the ETag of the new version, without quotes; null for the computed one
+     * @param replica for a replica, which takes the position of its original instead of following a
+     *     version, and gets the default retention
      */
-    record Imported(@Nullable VersionName after, String afterEtag, @Nullable String etag)
-            implements WriteCondition {}
+    record Imported(
+            @Nullable VersionName after,
+            String afterEtag,
+            @Nullable String etag,
+            @Nullable ReplicaOrigin replica)
+            implements WriteCondition {
+        /** Sets {@code replica} to null. */
+        public Imported(@Nullable VersionName after, String afterEtag, @Nullable String etag) {
+            this(after, afterEtag, etag, null);
+        }
+    }
 }

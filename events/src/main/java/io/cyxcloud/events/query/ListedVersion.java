@@ -1,5 +1,6 @@
 package io.cyxcloud.events.query;
 
+import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param owner owner id; null for the bucket owner
  * @param checksum checksum algorithm and type; null for none
  * @param fromUpload whether a multipart upload created the version
+ * @param replication null unless its bucket is replicated, or it is a replica
  */
 public record ListedVersion(
         String key,
@@ -28,10 +30,44 @@ public record ListedVersion(
         String storageClass,
         @Nullable String owner,
         @Nullable ListedChecksum checksum,
-        boolean fromUpload) {
+        boolean fromUpload,
+        @Nullable ReplicationState replication) {
+    /** Sets {@code replication} to null. */
+    public ListedVersion(
+            String key,
+            VersionId id,
+            long sequence,
+            boolean nullVersion,
+            boolean latest,
+            boolean deleteMarker,
+            long sizeBytes,
+            String etag,
+            long modifiedMs,
+            String storageClass,
+            @Nullable String owner,
+            @Nullable ListedChecksum checksum,
+            boolean fromUpload) {
+        this(
+                key,
+                id,
+                sequence,
+                nullVersion,
+                latest,
+                deleteMarker,
+                sizeBytes,
+                etag,
+                modifiedMs,
+                storageClass,
+                owner,
+                checksum,
+                fromUpload,
+                null);
+    }
+
     /** Returns the S3 version id. */
     public VersionName name() {
-        return VersionName.of(sequence, id, nullVersion, fromUpload);
+        VersionName original = ReplicationState.orNone(replication).replicaOf();
+        return original != null ? original : VersionName.of(sequence, id, nullVersion, fromUpload);
     }
 
     /**

@@ -456,4 +456,38 @@ public sealed interface MetadataQuery {
             return 0;
         }
     }
+
+    /**
+     * Requests the snapshots and forks of one bucket, or a page of those of all buckets.
+     *
+     * @param source the bucket; null for all
+     * @param name the name of the clones to return; null for any
+     * @param after the previous page's cursor; empty for the first page
+     */
+    record FindClones(int partition, @Nullable BucketId source, @Nullable String name, Bytes after)
+            implements ObjectTableQuery {}
+
+    /**
+     * Requests the space that the clones of a bucket hold exclusively, for one page of keys.
+     *
+     * @param after the previous page's cursor; empty for the first page
+     */
+    record FindCloneSpace(int partition, BucketId bucket, Bytes after)
+            implements ObjectTableQuery {}
+
+    /**
+     * Requests a page of the keys that were changed during a read-through migration.
+     *
+     * @param query the page
+     */
+    record ListClaims(int partition, ListQuery query) implements ObjectTableQuery {}
+
+    /**
+     * Requests a page of the versions of a bucket that await replication, oldest first.
+     *
+     * @param after the previous page's cursor; empty for the first page
+     * @param countMax page size; at most 1,000 are returned
+     */
+    record FindUnreplicated(int partition, BucketId bucket, Bytes after, int countMax)
+            implements ObjectTableQuery {}
 }

@@ -344,4 +344,44 @@ public sealed interface MetadataResponse {
             uses = List.copyOf(uses);
         }
     }
+
+    /**
+     * A page of snapshots and forks.
+     *
+     * @param clones the clones, by source and then oldest first
+     * @param next the cursor of the next page; empty on the last
+     */
+    record ClonesResponse(List<CloneStatus> clones, Bytes next) implements MetadataResponse {
+        public ClonesResponse {
+            clones = List.copyOf(clones);
+        }
+    }
+
+    /**
+     * The exclusive space of clones, for one page of keys.
+     *
+     * @param spaces the clones that hold any
+     * @param next the cursor of the next page; empty on the last
+     */
+    record CloneSpaceResponse(List<CloneSpace> spaces, Bytes next) implements MetadataResponse {
+        public CloneSpaceResponse {
+            spaces = List.copyOf(spaces);
+        }
+    }
+
+    /**
+     * A page of the versions that await replication.
+     *
+     * @param versions the versions
+     * @param total all waiting versions and delete markers of the bucket in this partition
+     * @param failedCount how many of them have failed
+     * @param next the cursor of the next page; empty on the last
+     */
+    record UnreplicatedResponse(
+            List<Unreplicated> versions, StoredSize total, long failedCount, Bytes next)
+            implements MetadataResponse {
+        public UnreplicatedResponse {
+            versions = List.copyOf(versions);
+        }
+    }
 }

@@ -44,5 +44,7 @@ public enum Rejection {
     /** The commit arrived after the stream's lease ended, so its shards may have been deleted. */
     LEASE_EXPIRED,
     /** A key, a name or a count exceeds its limit. */
-    INVALID_ARGUMENT
+    INVALID_ARGUMENT,
+    /** A snapshot or fork is being created. The metadata client repeats the command. */
+    WRITES_PAUSED
 }

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param entries the versions, sorted by key and then newest first
  * @param truncated whether more results follow
  * @param nextKeyMarker key marker for the next page: the last key or common prefix of this page
- * @param nextVersionMarker version marker for the next page; null after a common prefix
+ * @param nextVersionMarker version marker for the next page; null after a common prefix, or if the
+ *     page ends before it is full
  */
 public record VersionPage(
         List<ListedVersion> entries,

@@ -4,6 +4,7 @@ import io.cyxcloud.events.object.Annotation;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param nullVersion whether this is S3's null version
  * @param sinceMs for a current version, the log time of the command that last changed the row, Unix
  *     ms; 0 until the row is stored
+ * @param replication null unless its bucket is replicated, or it is a replica
  */
 public record ObjectRow(
         ObjectVersion version,
@@ -26,8 +28,20 @@ public record ObjectRow(
         @Nullable UploadId fromUpload,
         long sequence,
         boolean nullVersion,
-        long sinceMs)
+        long sinceMs,
+        @Nullable ReplicationState replication)
         implements VersionRow {
+    /** Sets {@code replication} to null. */
+    public ObjectRow(
+            ObjectVersion version,
+            CommandId lastCommand,
+            @Nullable UploadId fromUpload,
+            long sequence,
+            boolean nullVersion,
+            long sinceMs) {
+        this(version, lastCommand, fromUpload, sequence, nullVersion, sinceMs, null);
+    }
+
     /** Creates a row that has not been stored yet. */
     public ObjectRow(
             ObjectVersion version,
@@ -59,7 +73,8 @@ public record ObjectRow(
     }
 
     public ObjectRow withVersion(ObjectVersion newVersion) {
-        return new ObjectRow(newVersion, lastCommand, fromUpload, sequence, nullVersion, sinceMs);
+        return new ObjectRow(
+                newVersion, lastCommand, fromUpload, sequence, nullVersion, sinceMs, replication);
     }
 
     public ObjectRow withBody(ObjectBody body) {
@@ -67,6 +82,7 @@ public record ObjectRow(
     }
 
     public ObjectRow withSince(long nowMs) {
-        return new ObjectRow(version, lastCommand, fromUpload, sequence, nullVersion, nowMs);
+        return new ObjectRow(
+                version, lastCommand, fromUpload, sequence, nullVersion, nowMs, replication);
     }
 }

@@ -1,10 +1,12 @@
 package io.cyxcloud.events.state;
 
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
+import org.jspecify.annotations.Nullable;
 
 /** A version of a key: an object, or a delete marker. */
 public sealed interface VersionRow permits ObjectRow, MarkerRow {
@@ -22,6 +24,9 @@ public sealed interface VersionRow permits ObjectRow, MarkerRow {
     /** Returns the id of the command that wrote this row. */
     CommandId lastCommand();
 
+    /** Returns null unless its bucket is replicated, or it is a replica. */
+    @Nullable ReplicationState replication();
+
     /** Returns whether a multipart upload created this version. */
     default boolean wasUploadedInParts() {
         return this instanceof ObjectRow row && row.fromUpload() != null;
@@ -29,11 +34,17 @@ public sealed interface VersionRow permits ObjectRow, MarkerRow {
 
     /** Returns the S3 version id. */
     default VersionName name() {
-        return VersionName.of(sequence(), id(), nullVersion(), wasUploadedInParts());
+        VersionName original = ReplicationState.orNone(replication()).replicaOf();
+        return original != null
+                ? original
+                : VersionName.of(sequence(), id(), nullVersion(), wasUploadedInParts());
     }
 
     /** Returns whether the name is this version's S3 version id or its position. */
     default boolean hasName(VersionName name) {
+        if (name.equals(ReplicationState.orNone(replication()).replicaOf())) {
+            return true;
+        }
         return switch (name) {
             case NullVersion _ -> nullVersion();
             case ExactVersion exact ->

@@ -21,9 +21,11 @@ import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
+import io.cyxcloud.events.object.ObjectEvent.CloneChanged;
 import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.EncryptionUpdated;
+import io.cyxcloud.events.object.ObjectEvent.KeyClaimed;
 import io.cyxcloud.events.object.ObjectEvent.KeysRewrapped;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
@@ -34,6 +36,7 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
+import io.cyxcloud.events.object.ObjectEvent.ReplicationRecorded;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
@@ -74,6 +77,7 @@ public final class Compaction {
         ENCRYPTION,
         LOCATION,
         STORAGE_CLASS,
+        REPLICATION,
         UPLOAD,
         UPLOAD_END,
         PART,
@@ -192,6 +196,8 @@ public final class Compaction {
                     e.removed() || e.sequence() == Annotation.SEQUENCE
                             ? Effect.NONE
                             : attribute(Kind.LOCATION, bucket, e.key(), e.sequence());
+            case ReplicationRecorded e ->
+                    attribute(Kind.REPLICATION, bucket, e.key(), e.version().sequence());
             case EncryptionUpdated e -> attribute(Kind.ENCRYPTION, bucket, e.key(), e.sequence());
             case UploadStarted e ->
                     Effect.sets(
@@ -207,6 +213,8 @@ public final class Compaction {
                     ObjectErased _,
                     BucketFenced _,
                     BucketUnfenced _,
+                    CloneChanged _,
+                    KeyClaimed _,
                     BucketRulesApplied _ ->
                     Effect.NONE;
         };

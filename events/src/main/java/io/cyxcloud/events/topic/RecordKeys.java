@@ -12,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -23,13 +22,19 @@ import org.jspecify.annotations.Nullable;
 public final class RecordKeys {
     private RecordKeys() {}
 
-    /** Returns the first 16 bytes of the SHA-256 of the bucket id and the UTF-8 key. */
+    /**
+     * Returns the first 16 bytes of the SHA-256 of the bucket's family and the UTF-8 key. The rest
+     * of the bucket id is XORed into the first 8, which do not select the partition.
+     */
     public static byte[] ofObject(BucketId bucket, String key) {
         try {
             MessageDigest sha = MessageDigest.getInstance("SHA-256");
-            sha.update(bytes(bucket.value()));
-            byte[] digest = sha.digest(key.getBytes(StandardCharsets.UTF_8));
-            return Arrays.copyOf(digest, 16);
+            sha.update(bytes(bucket.value()), 0, Long.BYTES);
+            ByteBuffer digest = ByteBuffer.wrap(sha.digest(key.getBytes(StandardCharsets.UTF_8)));
+            return bytes(
+                    new UUID(
+                            digest.getLong() ^ bucket.value().getLeastSignificantBits(),
+                            digest.getLong()));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
         }

@@ -14,6 +14,9 @@ public record RequestOrigin(
         String bucketName, String principal, String sourceAddress, String requestId) {
     public static final RequestOrigin UNKNOWN = new RequestOrigin("", "", "", "");
 
+    /** Marks the events that share an object with snapshots and forks. No client sees a change. */
+    public static final RequestOrigin CLONES = system("clones", "");
+
     /** The principal of an unsigned request. */
     public static final String ANONYMOUS = "anonymous";
 

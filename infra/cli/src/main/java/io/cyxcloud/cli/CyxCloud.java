@@ -16,6 +16,7 @@ import io.cyxcloud.cli.log.ReplayCommand;
 import io.cyxcloud.cli.log.SchemasCommand;
 import io.cyxcloud.cli.log.StateCommand;
 import io.cyxcloud.cli.migrate.MigrateCommand;
+import io.cyxcloud.cli.migrate.ReplicationCommand;
 import io.cyxcloud.cli.nodes.JoinTokenCommand;
 import io.cyxcloud.cli.nodes.MachineCommand;
 import io.cyxcloud.cli.nodes.NodeCommand;
@@ -124,6 +125,7 @@ public final class CyxCloud {
                     CopyCommand.class,
                     MirrorCommand.class,
                     MigrateCommand.class,
+                    ReplicationCommand.class,
                     RemoveCommand.class,
                     RemoveBucketCommand.class,
                     MoveCommand.class,

@@ -3,14 +3,20 @@ package io.cyxcloud.s3.auth;
 import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.RecordCopy;
+import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.s3.policy.core.AccountId;
 import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.protocol.core.ObjectNames;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.protocol.core.SnapshotAlias;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * and object lookups follow it. Each call therefore resolves the name, and evaluates again if the
  * id has changed.
  *
+ * <p>A snapshot's alias is authorized as an as-of read of its bucket, under the current policies.
+ *
  * <p>All methods throw {@link S3Exception} with InvalidBucketName, NoSuchBucket or AccessDenied.
  * Not thread-safe.
  */
@@ -28,6 +36,8 @@ public final class AuthorizedBucket {
     private final Metadata metadata;
     private final RequestAuthorizer authorizer;
     private final String name;
+    private final SnapshotAlias alias;
+    private @Nullable BucketId snapshotId;
     private final @Nullable String expectedOwner;
     private List<RequiredPermission> required;
     private @Nullable Runnable authorizeFoundAgain;
@@ -47,9 +57,53 @@ public final class AuthorizedBucket {
             List<RequiredPermission> required) {
         this.metadata = metadata;
         this.authorizer = authorizer;
-        this.name = name;
+        this.alias = SnapshotAlias.parse(name);
+        this.name = alias.bucket();
         this.expectedOwner = expectedOwner;
-        this.required = List.copyOf(required);
+        this.required =
+                isSnapshot()
+                        ? required.stream()
+                                .flatMap(RequiredPermission::inSnapshot)
+                                .distinct()
+                                .toList()
+                        : List.copyOf(required);
+    }
+
+    public boolean isSnapshot() {
+        return alias.snapshot() != null;
+    }
+
+    /** Returns the id under which objects are read: that of the bucket, or of its snapshot. */
+    public BucketId id() {
+        if (!isSnapshot()) {
+            return row().bucket();
+        }
+        if (snapshotId == null) {
+            snapshotId =
+                    addressed(metadata, row(), alias)
+                            .or(() -> addressed(metadata, currentRow(), alias))
+                            .orElseThrow(() ->
+                                    S3Error.NO_SUCH_BUCKET
+                                            .failure()
+                                            .with("BucketName", alias.toString()))
+                            .bucket();
+        }
+        return snapshotId;
+    }
+
+    /** Resolves a name that was already authorized. For an alias, the row has the snapshot's id. */
+    public static Optional<BucketRow> resolve(Metadata metadata, String name) {
+        SnapshotAlias alias = SnapshotAlias.parse(name);
+        return metadata.resolve(alias.bucket()).flatMap(row -> addressed(metadata, row, alias));
+    }
+
+    private static Optional<BucketRow> addressed(
+            Metadata metadata, BucketRow row, SnapshotAlias alias) {
+        return alias.snapshot() == null
+                ? Optional.of(row)
+                : new Clones(metadata)
+                        .findSnapshot(row.bucket(), alias.snapshot())
+                        .map(found -> RecordCopy.with(row, "bucket", found.id()));
     }
 
     /**
@@ -111,6 +165,18 @@ public final class AuthorizedBucket {
      */
     public void authorizeFound(@Nullable Acl acl, Map<String, String> tags) {
         authorizeFoundAgain = () -> authorizeFound(acl, tags);
+        if (isSnapshot()) {
+            FoundVersion found =
+                    metadata.find(id(), Objects.requireNonNull(required.getFirst().key()), null);
+            if (found.row() == null) {
+                throw S3Error.NO_SUCH_KEY.failure(); // It was erased just now.
+            }
+            authorizeFoundAsOf(
+                    acl,
+                    Stream.concat(Stream.of(tags), found.latestTags().stream()).toList(),
+                    found.row().name().text());
+            return;
+        }
         if (!authorizer.allowsAfterLookup(row(), required, acl, tags, false)) {
             throw S3Error.ACCESS_DENIED.failure();
         }
@@ -147,7 +213,7 @@ public final class AuthorizedBucket {
     private S3Exception accessDenied() {
         return required.stream().anyMatch(permission -> permission.action().readsHistory())
                 ? S3Error.ACCESS_DENIED.failure(
-                        "Access Denied. An as-of read needs the S3 actions for current objects"
+                        "Access Denied. An as-of or snapshot read needs the S3 actions for current objects"
                                 + " and for versions, and cyx:GetObjectAsOf or cyx:ListBucketAsOf.")
                 : S3Error.ACCESS_DENIED.failure();
     }

@@ -1,8 +1,10 @@
 package io.cyxcloud.s3.auth;
 
+import io.cyxcloud.events.value.RecordCopy;
 import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +65,27 @@ public record RequiredPermission(
     RequiredPermission withVersion(String versionId) {
         return new RequiredPermission(
                 action, key, versionId, usesRequestValues, afterLookup, prefix, tags, document);
+    }
+
+    /** Returns the permissions that take the place of this one in a snapshot. */
+    Stream<RequiredPermission> inSnapshot() {
+        Stream<Action> implied =
+                switch (action) {
+                    case LIST_BUCKET, LIST_BUCKET_VERSIONS ->
+                            Stream.of(
+                                    Action.LIST_BUCKET,
+                                    Action.LIST_BUCKET_VERSIONS,
+                                    Action.LIST_BUCKET_AS_OF);
+                    default ->
+                            action.onObject()
+                                    ? Stream.of(
+                                            action,
+                                            Action.GET_OBJECT,
+                                            Action.GET_OBJECT_VERSION,
+                                            Action.GET_OBJECT_AS_OF)
+                                    : Stream.of(action);
+                };
+        return implied.map(one -> RecordCopy.with(this, "action", one));
     }
 
     /** Returns a copy with the object's tags. */

@@ -10,6 +10,7 @@ import io.cyxcloud.events.query.UploadsQuery;
 import io.cyxcloud.events.query.VersionsQuery;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.request.Backend;
@@ -29,6 +30,12 @@ public final class DeleteBucket implements OperationHandler {
         Backend backend = call.backend();
         BucketReply reply = backend.metadata().deleteBucket(row.name());
         if (isNotEmpty(reply) && !hasVersions(backend, row.bucket())) {
+            if (new Clones(backend.metadata())
+                    .of(row.bucket()).stream().anyMatch(one -> one.id().isSnapshot())) {
+                throw S3Error.BUCKET_NOT_EMPTY
+                        .failure("The bucket has snapshots. Delete them first.")
+                        .with("BucketName", row.name());
+            }
             abortUploads(call, row.bucket());
             reply = backend.metadata().deleteBucket(row.name());
         }

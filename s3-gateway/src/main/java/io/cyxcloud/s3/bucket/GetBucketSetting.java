@@ -2,7 +2,6 @@ package io.cyxcloud.s3.bucket;
 
 import io.cyxcloud.s3.operations.core.S3Api;
 import io.cyxcloud.s3.protocol.core.S3Error;
-import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
 import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Reply;
@@ -15,7 +14,7 @@ import io.cyxcloud.s3.request.S3Call;
 public final class GetBucketSetting implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {
-        String name = call.bucketRow().name();
+        var _ = call.bucketRow();
         String setting = S3Api.subresource(call.query());
         return switch (setting == null ? "" : setting) {
             case "abac" ->
@@ -26,16 +25,12 @@ public final class GetBucketSetting implements OperationHandler {
                             XmlWriter.document("RequestPaymentConfiguration")
                                     .text("Payer", "BucketOwner")
                                     .finish());
-            case "replication" -> throw missing(S3Error.NO_SUCH_REPLICATION_CONFIGURATION, name);
+
             default -> throw S3Error.NOT_IMPLEMENTED.failure();
         };
     }
 
     private static Reply document(String root) {
         return Reply.xml(XmlWriter.document(root).finish());
-    }
-
-    private static S3Exception missing(S3Error error, String bucket) {
-        return error.failure().with("BucketName", bucket);
     }
 }

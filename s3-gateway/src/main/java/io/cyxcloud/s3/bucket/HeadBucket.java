@@ -8,6 +8,9 @@ import java.util.Map;
 
 /** Handles HeadBucket. */
 public final class HeadBucket implements OperationHandler {
+    /** Lets another cluster see that this target of a replication is a CyxCloud bucket. */
+    public static final String ID_HEADER = "x-cyx-bucket-id";
+
     @Override
     public Reply handle(S3Call call) {
         String region = call.backend().regions().regionOf(call.bucketRow().location());
@@ -20,6 +23,8 @@ public final class HeadBucket implements OperationHandler {
                         PolicyRequest.arn(call.bucketName()),
                         "x-amz-access-point-alias",
                         "false",
+                        ID_HEADER,
+                        call.bucket().toString(),
                         "Content-Type",
                         "application/xml"));
     }

@@ -15,6 +15,7 @@ import io.cyxcloud.s3.object.ObjectBodies;
 import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.DefaultStorageClasses;
+import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.S3ErrorMapper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -104,19 +105,13 @@ public final class SystemObjectWriter {
                                 digests.checksums(),
                                 stored)
                         .withAcl(acl);
-        var _ =
-                S3ErrorMapper.written(
-                        backend.metadata()
-                                .execute(
-                                        new CommitObject(
-                                                        backend.commandId(),
-                                                        target.bucket(),
-                                                        key,
-                                                        version,
-                                                        condition)
-                                                .withOrigin(
-                                                        RequestOrigin.system(
-                                                                task, target.name()))));
+        var commit =
+                new CommitObject(backend.commandId(), target.bucket(), key, version, condition)
+                        .withOrigin(RequestOrigin.system(task, target.name()));
+        backend.readThrough()
+                .source(backend.metadata(), target)
+                .ifPresent(source -> ReadThrough.claim(backend, source, commit));
+        var _ = S3ErrorMapper.written(backend.metadata().execute(commit));
         return version;
     }
 

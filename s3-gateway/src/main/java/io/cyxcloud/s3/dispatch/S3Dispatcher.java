@@ -67,13 +67,16 @@ import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.protocol.core.SnapshotAlias;
 import io.cyxcloud.s3.quota.QuotaEnforcer;
+import io.cyxcloud.s3.replication.ReplicationConfiguration;
 import io.cyxcloud.s3.request.AccountService;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.BucketSettingHandler;
 import io.cyxcloud.s3.request.DefaultEncryptionCache;
 import io.cyxcloud.s3.request.DefaultStorageClasses;
 import io.cyxcloud.s3.request.OperationHandler;
+import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.RequestContext;
 import io.cyxcloud.s3.request.RequiredPermissions;
@@ -322,8 +325,17 @@ public final class S3Dispatcher {
                         defaultClasses,
                         quotas,
                         context);
+        if (bucket != null
+                && target != null
+                && target.isSnapshot()) { // for the bucket's access log and usage
+            context.set(new Resource(SnapshotAlias.parse(bucket).bucket(), resource.key()));
+        }
         authorize(call, operation, required);
         request.api().checkHeaders(head.headers(), bodyBytesMin(request, body));
+        var _ = ReadThrough.isMigration(call);
+        if (!WITHOUT_BUCKET_CHECK.contains(operation)) {
+            BucketModes.admit(call, operation);
+        }
         Reply reply = invoke(call, operation, handler);
         invalidateCaches(call, operation);
         return reply;
@@ -453,6 +465,7 @@ public final class S3Dispatcher {
                             WebsiteParser::check,
                             missing(S3Error.NO_SUCH_WEBSITE_CONFIGURATION),
                             200);
+            case BUCKET_REPLICATION -> new ReplicationConfiguration();
             case BUCKET_INVENTORY -> new InventoryConfigurations();
             case GET_BUCKET_SETTING -> new GetBucketSetting();
             case PUT_BUCKET_SETTING -> new PutBucketSetting();

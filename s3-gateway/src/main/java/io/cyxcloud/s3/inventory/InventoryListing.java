@@ -115,7 +115,8 @@ final class InventoryListing implements Iterator<InventoryEntry> {
                 configuration.allVersions()
                         ? metadata.find(bucket.bucket(), entry.key(), entry.name())
                         : metadata.findAsOf(bucket.bucket(), entry.key(), atMs);
-        return Optional.ofNullable(found.row()).map(row -> entry.with(dated(row.version())));
+        return Optional.ofNullable(found.row())
+                .map(row -> entry.with(dated(row.version())).withReplication(row.replication()));
     }
 
     /** Fixes the moving retain-until date of an event hold at the snapshot time. */

@@ -12,6 +12,7 @@ import io.cyxcloud.s3.protocol.core.UriCodec;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
 import io.cyxcloud.s3.request.AsOf;
 import io.cyxcloud.s3.request.Parameters;
+import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.S3Call;
 import java.util.List;
 import java.util.OptionalLong;
@@ -40,7 +41,9 @@ record ListingParameters(String prefix, String delimiter, int keysMax, boolean u
         ListQuery query = new ListQuery(bucket, prefix, delimiter, startAfter, keysMax);
         return asOf.isPresent()
                 ? call.backend().metadata().listAsOf(query, asOf.getAsLong())
-                : call.backend().metadata().list(query);
+                : ReadThrough.of(call)
+                        .map(source -> source.list(query))
+                        .orElseGet(() -> call.backend().metadata().list(query));
     }
 
     /** Returns the key after which a page starts, given the client's marker. */

@@ -6,12 +6,14 @@ import io.cyxcloud.events.state.AnnotationRow;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.s3.auth.AuthorizedBucket;
 import io.cyxcloud.s3.body.DigestingSource;
 import io.cyxcloud.s3.encryption.BodyEncryption;
 import io.cyxcloud.s3.encryption.core.CustomerKey;
 import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
 import io.cyxcloud.s3.protocol.core.CopySource;
 import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.VersionParameter;
@@ -84,7 +86,7 @@ final class AnnotationCopy {
     private static Optional<List<AnnotationRow>> query(
             S3Call call, CopySource source, ObjectRow row, @Nullable String name) {
         Metadata metadata = call.backend().metadata();
-        return metadata.resolve(source.bucket())
+        return AuthorizedBucket.resolve(metadata, source.bucket())
                 .flatMap(bucket -> metadata.annotations(bucket.bucket(), source.key(), row, name));
     }
 

@@ -13,6 +13,7 @@ import io.cyxcloud.s3.protocol.core.Preconditions;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
+import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.VersionParameter;
@@ -34,7 +35,8 @@ public final class CopySupport {
     /** Looks up the source object and checks the copy preconditions. */
     public static VersionParameter.Found find(S3Call call, CopySource source) {
         AuthorizedBucket bucket = call.sourceBucket(source);
-        VersionParameter.Found found = lookup(call, bucket.row().bucket(), source);
+        ReadThrough.of(call, bucket).ifPresent(migration -> migration.pull(source.key()));
+        VersionParameter.Found found = lookup(call, bucket.id(), source);
         ObjectVersion version = found.row().version();
         bucket.authorizeFound(version.acl(), version.tags());
         Preconditions.Outcome outcome =

@@ -3,6 +3,7 @@ package io.cyxcloud.s3.object;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.Retention;
+import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.s3.encryption.BodyEncryption;
 import io.cyxcloud.s3.encryption.core.RequestedEncryption;
 import io.cyxcloud.s3.lifecycle.core.LifecycleFormatter;
@@ -14,8 +15,10 @@ import io.cyxcloud.s3.protocol.core.HttpDate;
 import io.cyxcloud.s3.protocol.core.Preconditions;
 import io.cyxcloud.s3.protocol.core.RestoreStatus;
 import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.replication.ReplicationConfiguration;
 import io.cyxcloud.s3.request.AsOf;
 import io.cyxcloud.s3.request.Parameters;
+import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.VersionParameter;
 import java.util.List;
@@ -49,14 +52,25 @@ public final class ObjectReads {
                 asOf.isPresent()
                         ? VersionParameter.findAsOf(
                                 call, call.bucket(), call.key(), asOf.getAsLong())
-                        : VersionParameter.find(
-                                call, call.bucket(), call.key(), VersionParameter.of(call.query()));
+                        : find(call);
         if (asOf.isPresent()) {
             call.authorizeFoundAsOf(found);
         } else {
             call.authorizeFound(found.row().version());
         }
         return found;
+    }
+
+    private static VersionParameter.Found find(S3Call call) {
+        VersionName version = VersionParameter.of(call.query());
+        ReadThrough.Source source = ReadThrough.of(call).orElse(null);
+        if (source != null && version == null) {
+            return VersionParameter.toFound(call.key(), null, source.find(call.key()));
+        }
+        if (source != null) {
+            source.pull(call.key());
+        }
+        return VersionParameter.find(call, call.bucket(), call.key(), version);
     }
 
     /**
@@ -106,6 +120,8 @@ public final class ObjectReads {
         }
         headers.putAll(RestoreStatus.headers(version.storageClass()));
         headers.putAll(key.responseHeaders());
+        ReplicationConfiguration.status(call, found.row())
+                .ifPresent(status -> headers.put("x-amz-replication-status", status.name()));
         addPermittedHeaders(call, found, headers);
         return ranged(call, body, headers, key);
     }

@@ -15,6 +15,7 @@ import io.cyxcloud.events.value.StreamRange;
 import io.cyxcloud.events.value.StreamSlice;
 import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.s3.auth.AuthorizedBucket;
 import io.cyxcloud.s3.body.DigestingSource;
 import io.cyxcloud.s3.body.Upload;
 import io.cyxcloud.s3.encryption.BodyEncryption;
@@ -90,7 +91,8 @@ public final class SharedCopy {
             return null;
         }
         Backend backend = key.backend();
-        BucketRow bucket = backend.metadata().resolve(source.bucket()).orElse(null);
+        BucketRow bucket =
+                AuthorizedBucket.resolve(backend.metadata(), source.bucket()).orElse(null);
         if (bucket == null
                 || !backend.regions().has(backend.regions().regionOf(bucket.location()))) {
             return null;

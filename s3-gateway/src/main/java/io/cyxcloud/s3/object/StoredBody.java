@@ -6,6 +6,7 @@ import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.ingest.api.BodySink;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.placement.api.FoundVersion;
+import io.cyxcloud.s3.auth.AuthorizedBucket;
 import io.cyxcloud.s3.protocol.core.CopySource;
 import io.cyxcloud.s3.request.Backend;
 import io.netty.buffer.ByteBuf;
@@ -70,7 +71,7 @@ public record StoredBody(String bucket, String key, ObjectRow row, OptionalLong 
 
     /** Returns the same bytes in another pack, or null if they have not moved. */
     private ObjectBody.@Nullable Packed relocated(Backend backend, ObjectBody.Packed old) {
-        BucketRow in = backend.metadata().resolve(bucket).orElse(null);
+        BucketRow in = AuthorizedBucket.resolve(backend.metadata(), bucket).orElse(null);
         if (in == null) {
             return null;
         }

@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,7 @@ final class PackingPass {
     private final Metadata metadata;
     private final PackStore store;
     private final Map<BucketId, BucketCreated> buckets;
+    private final Map<Long, Optional<BucketCreated>> byFamily = new HashMap<>();
     private final Set<StreamId> unreadable;
     private final PackerCounts counts;
     private final Map<StorageClass, PackBatch> batches = new HashMap<>();
@@ -146,9 +148,26 @@ final class PackingPass {
         } while (cursor.size() > 0);
     }
 
+    /**
+     * Returns the bucket, or for objects that a deleted bucket retains, a fork: it has the same
+     * region.
+     */
+    private @Nullable BucketCreated relative(BucketId id) {
+        BucketCreated own = buckets.get(id.visible());
+        return own != null || !id.isRetained()
+                ? own
+                : byFamily.computeIfAbsent(
+                                id.family(),
+                                _ ->
+                                        buckets.values().stream()
+                                                .filter(one -> one.bucket().family() == id.family())
+                                                .findAny())
+                        .orElse(null);
+    }
+
     private void addInline(StoredVersion stored) throws IOException {
         ObjectVersion version = stored.row().version();
-        BucketCreated bucket = buckets.get(stored.bucket());
+        BucketCreated bucket = relative(stored.bucket());
         if (bucket == null
                 || !config.regions().has(config.regions().regionOf(bucket.location()))
                 || !(version.body() instanceof ObjectBody.Inline inline)) {
@@ -288,7 +307,7 @@ final class PackingPass {
 
     private void add(PackBatch batch, StoredVersion stored, WrappedKey key, byte[] ciphertext)
             throws IOException {
-        BucketCreated bucket = buckets.get(stored.bucket());
+        BucketCreated bucket = relative(stored.bucket());
         if (bucket == null && stored.removedMs() == 0) {
             return;
         }

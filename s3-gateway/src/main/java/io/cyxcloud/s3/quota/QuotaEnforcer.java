@@ -52,7 +52,11 @@ public final class QuotaEnforcer {
      */
     public void reserve(BucketRow bucket, StoredSize additional) {
         byBucket.get(bucket, () -> loadHeadroom(bucket)).reserve(additional);
-        String owner = bucket.owner();
+        reserveForOwner(bucket.owner(), additional);
+    }
+
+    /** Like {@link #reserve}, for a bucket that does not exist yet. */
+    public void reserveForOwner(String owner, StoredSize additional) {
         Quota ownerQuota = credentials.quota(owner);
         if (ownerQuota.limitsStorage()) {
             ownerHeadroom(owner, ownerQuota).reserve(additional);

@@ -21,7 +21,7 @@ public final class AsOf {
 
     private AsOf() {}
 
-    static boolean isRequested(RequestHead head) {
+    public static boolean isRequested(RequestHead head) {
         return head.headers().has(HEADER) || head.query().has(PARAMETER);
     }
 

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param lifecycleDayMs the length of a day in new lifecycle configurations
  * @param notificationTargets the names of the configured notification targets
  * @param bucketsPerUserMax the bucket limit of users whose quota sets none; 0 for no limit
+ * @param readThrough the sources of migrating buckets
  */
 public record Backend(
         Metadata metadata,
@@ -54,7 +55,8 @@ public record Backend(
         boolean customerKeysWithoutTls,
         long lifecycleDayMs,
         Set<String> notificationTargets,
-        int bucketsPerUserMax) {
+        int bucketsPerUserMax,
+        ReadThrough readThrough) {
     /** Returns a copy that wraps data keys with the chosen key. */
     public Backend withKey(KeyChoice choice) {
         return copyWith(
@@ -107,7 +109,8 @@ public record Backend(
                 customerKeysWithoutTls,
                 lifecycleDayMs,
                 notificationTargets,
-                bucketsPerUserMax);
+                bucketsPerUserMax,
+                readThrough);
     }
 
     /** Returns the packed bodies of a gateway that must have them, because it found one. */

@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.request;
 
+import io.cyxcloud.events.object.ReplicaOrigin;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.s3.protocol.core.Headers;
@@ -20,6 +21,11 @@ public final class ImportHeaders {
 
     public static final String ETAG = "x-cyx-import-etag";
 
+    /**
+     * Instead of {@link #AFTER}, for a replica: the sequence and the version id of its original.
+     */
+    public static final String REPLICA = "x-cyx-import-replica";
+
     /** Tolerates the clock skew that signatures do. */
     private static final long FUTURE_MS_MAX = 15 * 60_000;
 
@@ -28,7 +34,7 @@ public final class ImportHeaders {
     private ImportHeaders() {}
 
     static boolean areGiven(Headers headers) {
-        return headers.has(TIME) || headers.has(AFTER) || headers.has(ETAG);
+        return headers.has(TIME) || headers.has(AFTER) || headers.has(ETAG) || headers.has(REPLICA);
     }
 
     /**
@@ -41,15 +47,17 @@ public final class ImportHeaders {
         if (!areGiven(headers)) {
             return ordinary;
         }
-        String after = headers.first(AFTER);
+        String name = headers.has(REPLICA) ? REPLICA : AFTER;
+        String after = headers.first(name);
         String time = headers.first(TIME);
         if (after == null
+                || (headers.has(REPLICA) && headers.has(AFTER))
                 || time == null
                 || !(ordinary instanceof WriteCondition.Always)
                 || call.query().has("versionId")) {
             throw S3Error.INVALID_REQUEST.failure(
                     "An import needs %s and %s, and takes no other condition and no version id."
-                            .formatted(TIME, AFTER));
+                            .formatted(TIME, name));
         }
         long timeMs = IsoTime.parse(time);
         if (timeMs < 0 || timeMs > call.backend().nowMs().getAsLong() + FUTURE_MS_MAX) {
@@ -62,12 +70,26 @@ public final class ImportHeaders {
         }
         String[] parts = after.split(" ", 2);
         try {
+            if (name.equals(REPLICA)) {
+                return new WriteCondition.Imported(
+                        null,
+                        "",
+                        etag,
+                        new ReplicaOrigin(
+                                Long.parseLong(parts[0]),
+                                VersionName.parse(parts.length == 1 ? "" : parts[1])));
+            }
             return new WriteCondition.Imported(
                     after.equals("none") ? null : VersionName.parse(parts[0]),
                     parts.length == 1 ? "" : parts[1],
                     etag);
         } catch (IllegalArgumentException e) {
-            throw Parameters.invalid(AFTER, after, "Expected none, or a version id and its ETag.");
+            throw Parameters.invalid(
+                    name,
+                    after,
+                    name.equals(REPLICA)
+                            ? "Expected a sequence and a version id."
+                            : "Expected none, or a version id and its ETag.");
         }
     }
 

@@ -150,6 +150,11 @@ public final class RequiredPermissions {
                                     ? Action.DELETE_BUCKET_WEBSITE
                                     : byMethod(
                                             Action.GET_BUCKET_WEBSITE, Action.PUT_BUCKET_WEBSITE));
+            case BUCKET_REPLICATION ->
+                    all(
+                            byMethod(
+                                    Action.GET_REPLICATION_CONFIGURATION,
+                                    Action.PUT_REPLICATION_CONFIGURATION));
             case BUCKET_INVENTORY ->
                     all(
                             byMethod(
@@ -338,7 +343,7 @@ public final class RequiredPermissions {
                     byMethod(
                             Action.GET_ACCELERATE_CONFIGURATION,
                             Action.PUT_ACCELERATE_CONFIGURATION);
-            case "replication" -> Action.GET_REPLICATION_CONFIGURATION;
+
             case "requestPayment" ->
                     byMethod(Action.GET_BUCKET_REQUEST_PAYMENT, Action.PUT_BUCKET_REQUEST_PAYMENT);
             default -> throw S3Error.NOT_IMPLEMENTED.failure();

@@ -30,6 +30,7 @@ import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.protocol.core.SnapshotAlias;
 import io.cyxcloud.s3.protocol.core.StorageClasses;
 import io.cyxcloud.s3.protocol.core.UriCodec;
 import io.cyxcloud.s3.quota.QuotaEnforcer;
@@ -102,7 +103,9 @@ public record S3Call(
         var origin =
                 new RequestOrigin(
                         bucketName(), principal, authorizer.peer().address(), context.requestId());
-        return backend.metadata().execute(command.withOrigin(origin));
+        ObjectCommand.ForKey attributed = command.withOrigin(origin);
+        ReadThrough.beforeWrite(this, attributed);
+        return backend.metadata().execute(attributed);
     }
 
     public boolean isAnonymous() {
@@ -130,7 +133,7 @@ public record S3Call(
      * themselves.
      */
     public BucketId bucket() {
-        return requireTarget().row().bucket();
+        return requireTarget().id();
     }
 
     /** Returns a copy's source bucket, for a sender who may read the source object. */
@@ -235,7 +238,7 @@ public record S3Call(
     /** Returns the header with the bucket's region, which needs no permission, as in S3. */
     public Map<String, String> regionHeader() {
         return backend.metadata()
-                .resolve(bucketName())
+                .resolve(SnapshotAlias.parse(bucketName()).bucket())
                 .map(row ->
                         Map.of("x-amz-bucket-region", backend.regions().regionOf(row.location())))
                 .orElse(Map.of());
@@ -300,7 +303,12 @@ public record S3Call(
         boolean otherError =
                 missing.error() != S3Error.NO_SUCH_KEY
                         && missing.error() != S3Error.NO_SUCH_VERSION;
-        BucketRow row = otherError ? null : backend.metadata().resolve(bucket).orElse(null);
+        BucketRow row =
+                otherError
+                        ? null
+                        : backend.metadata()
+                                .resolve(SnapshotAlias.parse(bucket).bucket())
+                                .orElse(null);
         return row == null || authorizer.allows(row, List.of(RequiredPermission.forListing(key)))
                 ? missing
                 : S3Error.ACCESS_DENIED.failure();

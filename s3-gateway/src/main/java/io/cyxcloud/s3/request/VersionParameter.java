@@ -66,7 +66,8 @@ public final class VersionParameter {
         return toFound(key, null, found);
     }
 
-    private static Found toFound(String key, @Nullable VersionName version, FoundVersion found) {
+    /** Returns the object of a lookup, or throws as {@link #find} does. */
+    public static Found toFound(String key, @Nullable VersionName version, FoundVersion found) {
         ObjectRow row = found.row();
         if (row != null) {
             return new Found(

@@ -38,7 +38,7 @@ class RequiredPermissionsTest {
             boolean onObject =
                     operation.name().matches(".*(OBJECT|PART|PART_COPY|UPLOAD|PARTS|OBJECT_.*)")
                             && !operation.name().matches("LIST_OBJECT_VERSIONS|OBJECT_LOCK_CONF.*");
-            String target = onObject ? "/b/k" : "/b?replication";
+            String target = onObject ? "/b/k" : "/b?accelerate";
             assertThat(requiredActions(operation, "GET", target).isEmpty())
                     .as("%s requires no permission", operation)
                     .isEqualTo(AUTHORIZED_LATER.contains(operation));

@@ -26,7 +26,9 @@ public final class CommandGroups {
                     new Group(
                             "Buckets and objects (S3)",
                             "ls mb rb cp mv mirror rm cat stat du presign"),
-                    new Group("Data management", "bucket object history erasures classes migrate"),
+                    new Group(
+                            "Data management",
+                            "bucket object history erasures classes migrate replication"),
                     new Group("Users and keys", "user keys pki"),
                     new Group(
                             "Cluster operations",

@@ -5,14 +5,15 @@ import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.server.admin.api.AdminClient;
 import io.cyxcloud.server.admin.api.Documents;
 import io.cyxcloud.server.admin.migration.MigrationApi;
+import io.cyxcloud.server.background.core.JobState;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.migration.core.MigrationState;
 import io.cyxcloud.server.migration.core.RunMode;
 import io.cyxcloud.tools.migration.IdentityImport;
 import io.cyxcloud.tools.migration.IdentityPlan;
 import io.cyxcloud.tools.migration.MinioExport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,7 +45,7 @@ public final class MigrateCommand {
             description =
                     "Copy buckets with their versions, times, ETags and settings, then verify them.",
             footer = {
-                "The cluster does the copying, and continues after Ctrl-C or a restart. A second run copies only the difference. Do not run it after applications have begun to write here: it would bring back keys that they have deleted.",
+                "The cluster does the copying, and continues after Ctrl-C or a restart. A second run copies only the difference. Unless the bucket reads through, do not run it after applications have begun to write here: it would bring back keys that they have deleted.",
                 EXIT_CODES
             })
     int start(
@@ -66,7 +67,12 @@ public final class MigrateCommand {
                             names = "--no-wait",
                             description =
                                     "Return once the migrations have started, without verifying.")
-                    boolean noWait)
+                    boolean noWait,
+            @Option(
+                            names = "--read-through",
+                            description =
+                                    "Serve keys from the source until they are copied, so that applications can switch at once.")
+                    boolean readThrough)
             throws IOException, InterruptedException {
         if (noWait && (dryRun || options.report != null || options.quick)) {
             throw new OperatorException(
@@ -82,7 +88,7 @@ public final class MigrateCommand {
             if (delete && !yes && !Terminal.confirm(runs.deletionPrompt())) {
                 throw new OperatorException("nothing was migrated");
             }
-            runs.start();
+            runs.start(RunMode.COPY, readThrough);
             if (!noWait) {
                 runs.await();
                 runs.check(options.verification());
@@ -95,11 +101,26 @@ public final class MigrateCommand {
             name = "verify",
             description = "Compare buckets with their source, and list every difference.",
             footer = EXIT_CODES)
-    int verify(@Mixin AdminOptions admin, @Mixin RunOptions options)
+    int verify(
+            @Mixin AdminOptions admin,
+            @Mixin RunOptions options,
+            @Option(
+                            names = "--no-wait",
+                            description =
+                                    "Let the cluster verify, and continue after a restart. 'migrate status' shows the totals and the first differences.")
+                    boolean noWait)
             throws IOException, InterruptedException {
+        if (noWait && options.report != null) {
+            throw new OperatorException("--no-wait cannot be combined with --report");
+        }
         try (AdminClient client = admin.openConsole();
                 MigrationReport report = report(options.report)) {
-            new MigrationRuns(client, options, false, report).check(options.verification());
+            MigrationRuns runs = new MigrationRuns(client, options, false, report);
+            if (noWait) {
+                runs.start(options.verification(), false);
+            } else {
+                runs.check(options.verification());
+            }
             return report.exitCode();
         }
     }
@@ -170,7 +191,7 @@ public final class MigrateCommand {
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String bucket)
             throws IOException, InterruptedException {
-        return update(admin, new MigrationApi.UpdateRequest(bucket, MigrationState.PAUSED, null));
+        return update(admin, new MigrationApi.UpdateRequest(bucket, JobState.PAUSED, null));
     }
 
     @Command(name = "resume", description = "Continue a paused migration.")
@@ -178,16 +199,38 @@ public final class MigrateCommand {
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String bucket)
             throws IOException, InterruptedException {
-        return update(admin, new MigrationApi.UpdateRequest(bucket, MigrationState.RUNNING, null));
+        return update(admin, new MigrationApi.UpdateRequest(bucket, JobState.RUNNING, null));
     }
 
-    @Command(name = "cancel", description = "End a migration. The copied objects stay.")
+    @Command(
+            name = "cancel",
+            description = "End a migration and its read-through. Only the copied objects stay.")
     int cancel(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String bucket)
             throws IOException, InterruptedException {
-        return update(
-                admin, new MigrationApi.UpdateRequest(bucket, MigrationState.CANCELLED, null));
+        return update(admin, new MigrationApi.UpdateRequest(bucket, JobState.CANCELLED, null));
+    }
+
+    @Command(
+            name = "detach",
+            description = "Stop reading through to the source, once everything is copied.")
+    int detach(
+            @Mixin AdminOptions admin,
+            @Parameters(paramLabel = "BUCKET", arity = "1..*", description = "Bucket names.")
+                    List<String> buckets)
+            throws IOException, InterruptedException {
+        try (AdminClient client = admin.openConsole();
+                MigrationReport report = report(null)) {
+            for (String bucket : buckets) {
+                report.print(
+                        MigrationReport.line(
+                                client.call(
+                                        MigrationApi.DETACH,
+                                        new MigrationApi.ShowRequest(bucket))));
+            }
+            return 0;
+        }
     }
 
     @Command(name = "throttle", description = "Change the rate limit of a migration.")

@@ -3,10 +3,10 @@ package io.cyxcloud.cli.migrate;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.server.admin.api.Documents;
 import io.cyxcloud.server.admin.migration.MigrationApi;
+import io.cyxcloud.server.background.core.JobState;
 import io.cyxcloud.server.config.ByteSize;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.migration.core.MigrationFinding;
-import io.cyxcloud.server.migration.core.MigrationState;
 import io.cyxcloud.server.migration.core.MigrationTotals;
 import io.cyxcloud.server.migration.core.RunMode;
 import java.io.IOException;
@@ -96,14 +96,19 @@ final class MigrationReport implements AutoCloseable {
 
     static String line(MigrationApi.Status status) {
         String state =
-                status.state() == MigrationState.RUNNING && !status.active()
+                status.state() == JobState.RUNNING && !status.active()
                         ? "queued"
                         : status.state().name().toLowerCase(Locale.ROOT);
         return "%s: %s; %s%s%s"
                 .formatted(
                         status.bucket(),
-                        state,
-                        text(status.summary().totals(), "copied"),
+                        state
+                                + (status.readThrough()
+                                        ? ", reads through until 'cyxcloud migrate detach'"
+                                        : ""),
+                        text(
+                                status.summary().totals(),
+                                status.mode() == RunMode.COPY ? "copied" : "verified"),
                         status.rate() == 0 ? "" : "; at most " + new ByteSize(status.rate()) + "/s",
                         status.message().isEmpty() ? "" : "; " + Terminal.escape(status.message()));
     }

@@ -5,10 +5,10 @@ import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.server.admin.api.AdminClient;
 import io.cyxcloud.server.admin.api.AdminException;
 import io.cyxcloud.server.admin.migration.MigrationApi;
+import io.cyxcloud.server.background.core.JobState;
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.migration.MigrationSource;
+import io.cyxcloud.server.migration.RemoteStore;
 import io.cyxcloud.server.migration.core.MigrationFinding;
-import io.cyxcloud.server.migration.core.MigrationState;
 import io.cyxcloud.server.migration.core.RunMode;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,7 +28,7 @@ final class MigrationRuns {
     }
 
     private final AdminClient client;
-    private final MigrationSource source;
+    private final RemoteStore source;
     private final long rate;
     private final boolean delete;
     private final MigrationReport report;
@@ -60,12 +60,13 @@ final class MigrationRuns {
                         .formatted(String.join(", ", buckets), source));
     }
 
-    void start() throws IOException, InterruptedException {
+    void start(RunMode mode, boolean readThrough) throws IOException, InterruptedException {
         forEach(bucket -> {
             var _ =
                     client.call(
                             MigrationApi.START,
-                            new MigrationApi.StartRequest(source, bucket, delete, rate));
+                            new MigrationApi.StartRequest(
+                                    source, bucket, delete, rate, readThrough, mode));
             report.print(bucket + ": started; 'cyxcloud migrate status' shows its progress");
         });
     }
@@ -74,7 +75,7 @@ final class MigrationRuns {
         forEach(bucket -> {
             MigrationApi.Status ended = awaitEnd(bucket);
             report.printWithProblems(ended);
-            if (ended.state() != MigrationState.FINISHED) {
+            if (ended.state() != JobState.FINISHED) {
                 throw new OperatorException("the migration did not finish");
             }
             ended.summary().findings().stream()

@@ -5,8 +5,12 @@ import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.QuotaOptions;
 import io.cyxcloud.cli.options.TimestampArgument;
 import io.cyxcloud.events.value.Quota;
+import io.cyxcloud.server.admin.api.AdminClient;
+import io.cyxcloud.server.admin.api.Endpoint;
 import io.cyxcloud.server.admin.bucket.BucketApi;
 import io.cyxcloud.server.admin.history.HistoryApi;
+import io.cyxcloud.server.admin.job.JobApi;
+import io.cyxcloud.server.admin.snapshot.SnapshotApi;
 import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -18,8 +22,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Operator commands for buckets: quotas and point-in-time restore. */
-@Command(name = "bucket", description = "Manage buckets: quotas and point-in-time restore.")
+/** Operator commands for buckets. */
+@Command(
+        name = "bucket",
+        description = "Manage buckets: snapshots, forks, quotas and restores.",
+        subcommands = SnapshotCommand.class)
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class BucketsCommand {
     @Spec private CommandSpec spec;
@@ -57,6 +64,17 @@ public final class BucketsCommand {
         var request =
                 new HistoryApi.RestoreRequest(
                         name, prefix, null, TimestampArgument.parseMs(to), dryRun, true);
+        return restore(spec, admin, HistoryApi.RESTORE, request, json);
+    }
+
+    /** Runs a restore, prints its steps, and returns the exit code. */
+    static <Q extends Record> int restore(
+            CommandSpec spec,
+            AdminOptions admin,
+            Endpoint<Q, JobApi.Job> endpoint,
+            Q request,
+            boolean json)
+            throws IOException, InterruptedException {
         RewindReport report =
                 new RewindReport(
                         spec.commandLine().getOut(),
@@ -65,11 +83,7 @@ public final class BucketsCommand {
                         System::nanoTime);
         var _ =
                 AdminJobs.run(
-                        admin,
-                        HistoryApi.RESTORE,
-                        request,
-                        HistoryApi.RestoreResult.class,
-                        report::print);
+                        admin, endpoint, request, HistoryApi.RestoreResult.class, report::print);
         report.printSummary();
         return report.isComplete() ? 0 : 1;
     }
@@ -106,5 +120,32 @@ public final class BucketsCommand {
                 usage.objects());
         out.flush();
         return 0;
+    }
+
+    @Command(
+            name = "fork",
+            description = "Create a writable bucket that shares the objects of another.",
+            footer =
+                    "No data is copied. Writes to either bucket are invisible to the other, and either can be deleted first. The fork has the source's owner, and no policy, versioning or locks.")
+    void fork(
+            @Mixin AdminOptions admin,
+            @Parameters(
+                            index = "0",
+                            paramLabel = "SOURCE[@SNAPSHOT]",
+                            description = "A bucket, or one of its snapshots.")
+                    String source,
+            @Parameters(index = "1", paramLabel = "NEW", description = "Name of the new bucket.")
+                    String name)
+            throws IOException, InterruptedException {
+        String[] parts = source.split("@", 2);
+        try (AdminClient client = admin.openConsole()) {
+            var _ =
+                    client.call(
+                            SnapshotApi.FORK,
+                            new SnapshotApi.ForkRequest(
+                                    parts[0], parts.length == 1 ? null : parts[1], name));
+        }
+        spec.commandLine().getOut().println("created " + name + ", a fork of " + source);
+        spec.commandLine().getOut().flush();
     }
 }

@@ -1,7 +1,7 @@
 package io.cyxcloud.cli.options;
 
 import io.cyxcloud.server.error.OperatorException;
-import io.cyxcloud.server.migration.MigrationSource;
+import io.cyxcloud.server.migration.RemoteStore;
 import io.cyxcloud.tools.transfer.S3Connection;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,19 +49,8 @@ public final class SourceOptions {
     }
 
     /** Returns the source with its credentials, for a console to connect to. */
-    public MigrationSource forMigration() throws IOException {
-        S3Connection connection = connection();
-        AwsCredentials key = connection.credentials().resolveCredentials();
-        Optional<Path> bundle = settings().caBundle();
-        return new MigrationSource(
-                connection.endpoint().toString(),
-                connection.region(),
-                key.accessKeyId(),
-                key.secretAccessKey(),
-                key instanceof AwsSessionCredentials session ? session.sessionToken() : null,
-                bundle.isPresent() && connection.endpoint().getScheme().equals("https")
-                        ? Files.readString(bundle.get())
-                        : null);
+    public RemoteStore forMigration() throws IOException {
+        return remote(settings());
     }
 
     private AwsSettings.Given given() {
@@ -73,9 +62,32 @@ public final class SourceOptions {
             throw new OperatorException(
                     "name the source with --source-endpoint or --source-profile");
         }
-        // The environment describes the destination, so it must not redirect the source's profile.
+        return settings(given());
+    }
+
+    /**
+     * The environment describes this cluster, so it must not redirect the other store's profile.
+     */
+    static AwsSettings settings(AwsSettings.Given given) {
         return new AwsSettings(
-                given(),
-                profile == null ? System.getenv() : AwsSettings.profileOnly(System.getenv()));
+                given,
+                given.profile() == null
+                        ? System.getenv()
+                        : AwsSettings.profileOnly(System.getenv()));
+    }
+
+    static RemoteStore remote(AwsSettings settings) throws IOException {
+        S3Connection connection = settings.connection(settings.endpoint().orElseThrow());
+        AwsCredentials key = connection.credentials().resolveCredentials();
+        Optional<Path> bundle = settings.caBundle();
+        return new RemoteStore(
+                connection.endpoint().toString(),
+                connection.region(),
+                key.accessKeyId(),
+                key.secretAccessKey(),
+                key instanceof AwsSessionCredentials session ? session.sessionToken() : null,
+                bundle.isPresent() && connection.endpoint().getScheme().equals("https")
+                        ? Files.readString(bundle.get())
+                        : null);
     }
 }

@@ -39,6 +39,7 @@ class ArchitectureTest {
             packages(
                     "placement.api",
                     "placement.client",
+                    "placement.clone",
                     "placement.listing",
                     "placement.protocol",
                     "placement.restore",

@@ -10,9 +10,12 @@ import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.log.StateRow;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.checkpoint.core.CheckpointStage;
+import io.cyxcloud.placement.clone.CloneCollector;
+import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.server.PlacementService;
 import io.cyxcloud.placement.store.LiveRows;
@@ -77,6 +80,8 @@ class CheckpointIT {
     private TestBucketClient objects;
     private CheckpointContext context;
     private LogBackup backup;
+    private Clones clones;
+    private BucketId bucketId;
     private CausalEndOffsets offsets;
 
     @Test
@@ -110,6 +115,8 @@ class CheckpointIT {
                 offsets = new CausalEndOffsets(admin);
                 cluster.awaitHealthy(7);
                 objects.createBucket();
+                clones = new Clones(process.metadata(config));
+                bucketId = clones.metadata().bucket(objects.name()).orElseThrow().bucket();
 
                 stopsAtEveryStage();
                 skipsStepsUntilAClientWrites();
@@ -123,6 +130,8 @@ class CheckpointIT {
 
     private void stopsAtEveryStage() throws Exception {
         for (CheckpointStage stage : CheckpointStage.values()) {
+            // Each change is copied on write, which a replay from a checkpoint must repeat.
+            clones.snapshot(bucketId, stage.name());
             change(stage.name());
             if (stage == CheckpointStage.DELETE) {
                 assertThat(logStart(Topics.OBJECT_COMMANDS)).isZero();
@@ -135,7 +144,10 @@ class CheckpointIT {
             assertRecoverable();
         }
         assertThat(logStart(Topics.OBJECT_COMMANDS)).isPositive();
+        clones.drop(bucketId, clones.of(bucketId).getFirst().id());
+        clones.snapshot(bucketId, "tail");
         change("tail");
+        new CloneCollector(clones, _ -> true).run(System.currentTimeMillis());
         assertReplayMatchesLiveState("from-checkpoint");
     }
 

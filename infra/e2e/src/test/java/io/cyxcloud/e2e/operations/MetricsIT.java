@@ -8,6 +8,7 @@ import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.server.admin.replication.ReplicationApi;
 import io.cyxcloud.server.metrics.DeployedQuery;
 import io.cyxcloud.server.metrics.Exposition;
 import io.cyxcloud.testkit.cluster.SharedCluster;
@@ -20,6 +21,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
@@ -39,12 +41,14 @@ class MetricsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final KafkaAccess kafka;
+    private final TestCluster cluster;
     private final S3AsyncClient s3;
     private final String bucket;
     private final String address;
 
     MetricsIT(TestCluster cluster, TestBucketClient objects) throws IOException {
         this.kafka = cluster.kafka();
+        this.cluster = cluster;
         this.s3 = objects.client();
         this.bucket = objects.name();
         this.address = GatewayMetricsProbe.address(cluster.directory());
@@ -52,7 +56,10 @@ class MetricsIT {
 
     @Test
     void countsRequestsAndExportsEveryDeployedMetric() throws IOException, InterruptedException {
-        try (HttpClient client = HttpClient.newHttpClient()) {
+        try (HttpClient client = HttpClient.newHttpClient();
+                AdminSession root = AdminSession.open(cluster)) {
+            replicate(root);
+            long startSeconds = Instant.now().getEpochSecond();
             assertThat(get(client, "readyz").body()).isEqualTo("ready\n");
             assertThat(get(client, "healthz").statusCode()).isEqualTo(200);
             String before = get(client, "metrics").body();
@@ -87,13 +94,30 @@ class MetricsIT {
                                                 after,
                                                 "cyxcloud_metadata_applied_offset{partition=\"0\",table=\"buckets\"}"))
                                 .isNotNegative();
+                        assertThat(
+                                        value(
+                                                after,
+                                                "cyxcloud_replication_recovery_point_seconds{bucket=\"%s\"}"
+                                                        .formatted(bucket)))
+                                .isGreaterThanOrEqualTo((double) startSeconds);
                         Exposition exposition = Exposition.parse(after);
                         assertThat(DeployedQuery.all())
                                 .flatExtracting(query -> query.unknownNames(exposition))
                                 .isEmpty();
                     });
             awaitRecord(requestId);
+            root.admin().call(ReplicationApi.REMOVE, new ReplicationApi.TargetName(bucket));
         }
+    }
+
+    private void replicate(AdminSession root) throws IOException, InterruptedException {
+        root.put(bucket + "-to", "", "");
+        root.setVersioning(bucket, "Enabled");
+        root.setVersioning(bucket + "-to", "Enabled");
+        root.admin()
+                .call(
+                        ReplicationApi.ADD,
+                        new ReplicationApi.AddTarget(bucket, root.store(), bucket + "-to", false));
     }
 
     /** Waits for the access log record with the request id that the client received. */

@@ -41,6 +41,7 @@ import software.amazon.awssdk.services.s3.model.ObjectVersion;
 @ExtendWith(SharedCluster.class)
 class SalvageIT {
     private static final String BUCKET = "salvaged";
+    private static final String FORK = "salvaged-fork";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int PART = 5 << 20;
     private static final int SMALL = 50_000;
@@ -48,6 +49,7 @@ class SalvageIT {
     private static final int INLINE_MAX = 16 << 10;
 
     @TempDir private Path copy;
+    @TempDir private Path files;
     private final Random random = new Random(7);
     private final TestCluster cluster;
     private final Path data;
@@ -67,6 +69,7 @@ class SalvageIT {
         byte[] parts = putMultipart("in parts");
         copyRange("in parts", "copied", 100, PART + 100);
         List<byte[]> small = putSmall();
+        Map<String, byte[]> forked = putAndFork();
         copyDisksWithBackup();
         List<String> keys = new ArrayList<>(List.of("twice", "in parts", "copied"));
         IntStream.range(0, SMALL_OBJECTS).forEach(i -> keys.add(i + ""));
@@ -118,6 +121,31 @@ class SalvageIT {
                         .versions()
                         .getLast();
         assertThat(get("twice", noncurrent.versionId()).asByteArrayUnsafe()).isEqualTo(old);
+
+        Commands.output(
+                "salvage",
+                copy.toString(),
+                "--to",
+                files.toString(),
+                "--bucket",
+                FORK,
+                "--key-file",
+                data.resolve("keys/master.key").toString());
+        forked.forEach(
+                (key, body) -> assertThat(files.resolve(FORK).resolve(key)).hasBinaryContent(body));
+    }
+
+    /** Returns the objects of a fork, which no label names. */
+    private Map<String, byte[]> putAndFork() {
+        String source = FORK + "-source";
+        Map<String, byte[]> objects =
+                Map.of("inline", bytes(10), "packed", bytes(SMALL), "stream", bytes(2 << 20));
+        s3.createBucket(b -> b.bucket(source)).join();
+        objects.forEach((key, body) ->
+                s3.putObject(b -> b.bucket(source).key(key), AsyncRequestBody.fromBytes(body))
+                        .join());
+        Commands.output("bucket", "fork", source, FORK, "--data", data.toString());
+        return objects;
     }
 
     /** Writes objects across the whole range of inline sizes. */

@@ -150,6 +150,35 @@ class ImportIT {
         }
     }
 
+    @Test
+    void copiesThePublicAccessBlock() throws IOException {
+        String other = objects.name() + "-other";
+        objects.client()
+                .putPublicAccessBlock(b ->
+                        b.bucket(objects.name())
+                                .publicAccessBlockConfiguration(c -> c.restrictPublicBuckets(true)))
+                .join();
+        try (RawS3Client s3 = client(root.accessKey(), root.secret())) {
+            var _ = s3.call(S3Request.of("PUT", other, ""));
+            new BucketMigration(
+                            s3,
+                            objects.name(),
+                            s3,
+                            other,
+                            RunMode.COPY,
+                            false,
+                            new RunLedger(other, MigrationProgress.START, _ -> {}, _ -> {}))
+                    .run();
+        }
+        assertThat(
+                        objects.client()
+                                .getPublicAccessBlock(b -> b.bucket(other))
+                                .join()
+                                .publicAccessBlockConfiguration()
+                                .restrictPublicBuckets())
+                .isTrue();
+    }
+
     private static void allow(AdminClient admin, String user, String action) throws Exception {
         var _ =
                 admin.call(

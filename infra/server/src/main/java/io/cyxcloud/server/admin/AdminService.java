@@ -19,7 +19,9 @@ import io.cyxcloud.server.admin.keys.KeyRoutes;
 import io.cyxcloud.server.admin.migration.MigrationRoutes;
 import io.cyxcloud.server.admin.notification.NotificationApi;
 import io.cyxcloud.server.admin.object.ObjectRoutes;
+import io.cyxcloud.server.admin.replication.ReplicationRoutes;
 import io.cyxcloud.server.admin.share.ShareRoutes;
+import io.cyxcloud.server.admin.snapshot.SnapshotRoutes;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
@@ -64,6 +66,8 @@ public final class AdminService {
                         ObjectRoutes.of(cluster),
                         ErasureRoutes.of(cluster),
                         MigrationRoutes.of(cluster),
+                        ReplicationRoutes.of(cluster),
+                        SnapshotRoutes.of(cluster),
                         ShareRoutes.of(cluster),
                         KeyRoutes.of(cluster),
                         EventRoutes.of(cluster),

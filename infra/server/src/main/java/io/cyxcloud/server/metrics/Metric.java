@@ -58,6 +58,17 @@ public enum Metric {
     MIGRATION_VERSIONS(Type.COUNTER, "", "Versions and delete markers that migrations have copied"),
     MIGRATION_BYTES(Type.COUNTER, "", "Size of the versions that migrations have copied"),
     MIGRATION_PROBLEMS(Type.COUNTER, "", "Keys and settings that migrations could not copy"),
+    REPLICATION_RECOVERY_POINT_SECONDS(
+            Type.GAUGE,
+            "bucket",
+            "Unix time before which every selected write is at the target; 0 if there is none yet"),
+    REPLICATION_PENDING_VERSIONS(
+            Type.GAUGE, "bucket", "Versions and delete markers that await replication"),
+    REPLICATION_PENDING_BYTES(Type.GAUGE, "bucket", "Size of the versions that await replication"),
+    REPLICATION_FAILED_VERSIONS(Type.GAUGE, "bucket", "Versions whose last replication failed"),
+    SNAPSHOTS(Type.GAUGE, "", "Snapshots of all buckets"),
+    FORKS(Type.GAUGE, "", "Forks of all buckets"),
+    SNAPSHOT_SCHEDULES_FAILING(Type.GAUGE, "", "Snapshot schedules whose last run failed"),
     CLUSTER_NODES(Type.GAUGE, "health", "Nodes by health"),
     CLUSTER_NODE_USED_BYTES(Type.GAUGE, "node", "Bytes stored on each node"),
     CLUSTER_NODE_CAPACITY_BYTES(Type.GAUGE, "node", "Storage capacity of each node"),

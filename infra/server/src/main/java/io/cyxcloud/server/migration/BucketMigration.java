@@ -1,6 +1,7 @@
 package io.cyxcloud.server.migration;
 
 import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.server.background.ParallelKeys;
 import io.cyxcloud.server.migration.core.ListedKeyVersion;
 import io.cyxcloud.server.migration.core.ListingPage;
 import io.cyxcloud.server.migration.core.MigrationProgress;
@@ -15,10 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
@@ -28,7 +25,6 @@ import java.util.stream.Collectors;
  * stops it.
  */
 public final class BucketMigration {
-    private static final int KEYS_IN_FLIGHT = 16;
 
     private interface KeyStep {
         void run(String key, boolean isRetry) throws IOException;
@@ -58,19 +54,31 @@ public final class BucketMigration {
             boolean deletes,
             RunLedger ledger)
             throws IOException {
-        RemoteBucket plain = new RemoteBucket(from, fromBucket, false, false);
+
         RemoteBucket own = new RemoteBucket(to, bucket, true, false);
-        this.source =
-                new RemoteBucket(
-                        from,
-                        fromBucket,
-                        !SettingsMigration.versioning(plain).isEmpty(),
-                        SettingsMigration.isLocked(plain));
+        this.source = RemoteBucket.inspect(from, fromBucket);
         this.targetExists = own.head("") != null;
-        this.target = new RemoteBucket(to, bucket, true, SettingsMigration.isLocked(own));
+        this.target =
+                new RemoteBucket(
+                        to,
+                        bucket,
+                        true,
+                        (mode == RunMode.COPY && source.locked())
+                                || SettingsMigration.isLocked(own));
         this.mode = mode;
         this.ledger = ledger;
         this.keys = new KeyMigration(source, target, mode, deletes, ledger);
+    }
+
+    /** Copies the settings that clients need from their first request, and throws if it cannot. */
+    public void prepareReadThrough() throws IOException {
+        Headers response = source.head("");
+        if (response != null
+                && Objects.toString(response.first("server")).startsWith("SeaweedFS")) {
+            throw new ProtocolException(
+                    "SeaweedFS lists keys out of order, so its listings cannot be merged");
+        }
+        new SettingsMigration(source, target, mode, ledger).prepareForClients();
     }
 
     /** Throws if a bucket cannot be listed. */
@@ -109,7 +117,7 @@ public final class BucketMigration {
     }
 
     /** Aborts the uploads of failed and interrupted copies. No copy may be in flight. */
-    static void abortUploads(RawS3Client client, String bucket, RunLedger ledger)
+    public static void abortUploads(RawS3Client client, String bucket, RunLedger ledger)
             throws IOException {
         for (Map.Entry<String, String> upload : ledger.uploads().entrySet()) {
             VersionCopier.abort(client, bucket, upload.getValue(), upload.getKey());
@@ -203,40 +211,25 @@ public final class BucketMigration {
     }
 
     private void forEach(Set<String> names, KeyStep step) throws IOException {
-        try (ExecutorService threads =
-                Executors.newFixedThreadPool(
-                        KEYS_IN_FLIGHT, Thread.ofVirtual().name("migration").factory())) {
-            List<Future<Boolean>> results =
-                    names.stream().map(key -> threads.submit(() -> attempt(key, step))).toList();
-            try {
-                for (Future<Boolean> result : results) {
-                    result.get();
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException();
-            } catch (ExecutionException e) {
-                switch (e.getCause()) {
-                    case IOException failure -> throw failure;
-                    case RuntimeException failure -> throw failure;
-                    case null, default -> throw new IllegalStateException(e);
-                }
-            } finally {
-                threads.shutdownNow();
-            }
-        }
+        ParallelKeys.forEach(names, key -> attempt(key, step));
     }
 
-    /** Returns whether the key succeeded. Throws if the failure would repeat for every key. */
-    private boolean attempt(String key, KeyStep step) throws IOException {
+    /** Reports a key that fails. Throws if the failure would repeat for every key. */
+    private void attempt(String key, KeyStep step) throws IOException {
         try {
-            return Retries.of(isRetry -> {
-                step.run(key, isRetry);
-                return true;
-            });
+            var _ =
+                    Retries.ofImport(isRetry -> {
+                        if (!ledger.skips(key)) {
+                            step.run(key, isRetry);
+                        }
+                        return true;
+                    });
         } catch (IOException e) {
             int status = e instanceof RejectedRequestException rejected ? rejected.status() : 0;
-            if (e instanceof InterruptedIOException || status == 507 || status == 429) {
+            if (e instanceof InterruptedIOException
+                    || status == 503
+                    || status == 507
+                    || status == 429) {
                 throw e;
             }
             probe(source.client(), source.name());
@@ -248,7 +241,6 @@ public final class BucketMigration {
                     status == 412 || status == 404
                             ? "it changed during the run; migrate again"
                             : "failed: " + e.getMessage());
-            return false;
         }
     }
 }

@@ -52,7 +52,7 @@ record KeyMigration(
                             atTarget.reversed(),
                             !source.versioned());
         }
-        VersionCopier copier = new VersionCopier(source, target, ledger);
+        VersionCopier copier = new VersionCopier(source, target, ledger, Map.of());
         String after =
                 atTarget.isEmpty()
                         ? "none"
@@ -93,6 +93,38 @@ record KeyMigration(
                 removeExtra(version);
             }
         }
+    }
+
+    /**
+     * Copies one key, even if the source's listings hide it. Throws unless both sides then have the
+     * same current state.
+     */
+    void pull(String key) throws IOException {
+        var _ =
+                Retries.ofImport(_ -> {
+                    if (ledger.skips(key)) {
+                        return false;
+                    }
+                    List<ListedKeyVersion> listed = source.versionsOf(key);
+                    Headers hidden = listed.isEmpty() ? source.head(key) : null;
+                    List<ListedKeyVersion> atSource =
+                            hidden == null ? listed : List.of(RemoteBucket.described(key, hidden));
+                    run(key, atSource, target.versionsOf(key));
+                    // Older versions may differ, because the lifecycle rules of both sides expire
+                    // them.
+                    if (!ledger.progress().findings().isEmpty()
+                            && !currentEtag(ListingPage.oldestFirst(atSource).reversed())
+                                    .equals(currentEtag(target.versionsOf(key)))
+                            && !ledger.skips(key)) {
+                        throw new ProtocolException(
+                                key + ": " + ledger.progress().findings().getLast().text());
+                    }
+                    return true;
+                });
+    }
+
+    private static String currentEtag(List<ListedKeyVersion> newestFirst) {
+        return newestFirst.isEmpty() ? "" : newestFirst.getFirst().etag();
     }
 
     private void removeExtra(ListedKeyVersion version) throws IOException {

@@ -2,15 +2,14 @@ package io.cyxcloud.server.migration;
 
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
-import io.cyxcloud.s3.auth.core.RequestSigner;
+import io.cyxcloud.s3.request.ReadThrough;
+import io.cyxcloud.server.background.core.JobState;
 import io.cyxcloud.server.migration.core.Migration;
 import io.cyxcloud.server.migration.core.MigrationProgress;
-import io.cyxcloud.server.migration.core.MigrationState;
 import io.cyxcloud.server.migration.core.MigrationTotals;
 import io.cyxcloud.server.migration.core.RunMode;
 import io.cyxcloud.server.s3client.http.RawS3Client;
 import java.io.IOException;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -67,20 +66,7 @@ public final class MigrationWorker implements AutoCloseable {
 
     /** Opens a client of this cluster. The caller must close it. */
     public RawS3Client openTarget() {
-        return gateway.get();
-    }
-
-    /** Opens a client of a source. The caller must close it. */
-    public static RawS3Client open(MigrationSource source) {
-        return RawS3Client.of(
-                URI.create(source.endpoint()),
-                new RequestSigner(
-                        source.accessKey(),
-                        source.secret(),
-                        source.sessionToken(),
-                        source.region(),
-                        "s3"),
-                source.authorities());
+        return gateway.get().sending(ReadThrough.HEADER, ReadThrough.LOCAL);
     }
 
     /** Makes the worker read the stored states now. */
@@ -180,9 +166,9 @@ public final class MigrationWorker implements AutoCloseable {
             Optional<Migration> saved =
                     save(
                             claimed.lease(),
-                            one -> advanced ? one.withState(MigrationState.RUNNING, "") : one);
+                            one -> advanced ? one.withState(JobState.RUNNING, "") : one);
             saved.ifPresent(one -> ledger.limitRate(one.bytesPerSecondMax()));
-            return saved.filter(one -> one.state() == MigrationState.RUNNING).isPresent();
+            return saved.filter(one -> one.state() == JobState.RUNNING).isPresent();
         }
 
         /**
@@ -190,14 +176,16 @@ public final class MigrationWorker implements AutoCloseable {
          */
         private Optional<Migration> save(String nextLease, UnaryOperator<Migration> ifRunning) {
             MigrationProgress progress = ledger.progress();
-            onProgress.accept(progress.totals().minus(reported));
+            if (claimed.mode() == RunMode.COPY) {
+                onProgress.accept(progress.totals().minus(reported));
+            }
             reported = progress.totals();
             return store.update(
                     bucket,
                     found ->
                             found.filter(one -> one.lease().equals(claimed.lease()))
                                     .map(one ->
-                                            one.state() == MigrationState.RUNNING
+                                            one.state() == JobState.RUNNING
                                                     ? ifRunning.apply(one)
                                                     : one)
                                     .map(one ->
@@ -208,24 +196,32 @@ public final class MigrationWorker implements AutoCloseable {
         }
 
         private void copy() {
-            MigrationState state = MigrationState.FAILED;
+            JobState state = JobState.FAILED;
             String message = "internal error; see the console's log";
-            try (RawS3Client source = open(store.decrypt(bucket, claimed.encryptedSource()));
+            try (RawS3Client source = store.decrypt(bucket, claimed.encryptedSource()).open();
                     RawS3Client target = openTarget()) {
+                if (claimed.readThrough()) {
+                    var _ = target.sending(ReadThrough.HEADER, ReadThrough.BACKFILL);
+                }
+                ledger.skip(store.claims(bucket));
+                ledger.readThrough(claimed.readThrough());
                 new BucketMigration(
                                 source,
                                 bucket,
                                 target,
                                 bucket,
-                                RunMode.COPY,
+                                claimed.mode(),
                                 claimed.deletes(),
                                 ledger)
                         .run();
-                state = MigrationState.FINISHED;
+                state = JobState.FINISHED;
                 message = "";
             } catch (IOException e) {
-                state = Retries.isTransient(e) ? MigrationState.RUNNING : MigrationState.FAILED;
+                state = Retries.isTransient(e) ? JobState.RUNNING : JobState.FAILED;
                 message = (state.hasEnded() ? "" : "retrying: ") + e.getMessage();
+            } catch (MetadataUnavailableException e) {
+                state = JobState.RUNNING;
+                message = "retrying: " + e.getMessage();
             } catch (IngestException e) {
                 message =
                         "cannot decrypt the source's credentials (%s); start it again"
@@ -237,7 +233,7 @@ public final class MigrationWorker implements AutoCloseable {
             }
         }
 
-        private void end(MigrationState state, String message) {
+        private void end(JobState state, String message) {
             outcome = one -> one.withState(state, message);
             wake();
         }

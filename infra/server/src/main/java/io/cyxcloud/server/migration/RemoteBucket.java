@@ -2,6 +2,8 @@ package io.cyxcloud.server.migration;
 
 import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.HttpDate;
+import io.cyxcloud.s3.protocol.core.Preconditions;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.server.migration.core.ListedKeyVersion;
@@ -16,28 +18,61 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one side of a migration. Blocking and thread-safe. A response that cannot be used is a
- * {@link ProtocolException}.
+ * Reads one side of a migration or a replication. Blocking and thread-safe. A response that cannot
+ * be used is a {@link ProtocolException}.
  *
  * @param versioned whether it is listed with versions
  * @param locked whether it has Object Lock
  */
-record RemoteBucket(RawS3Client client, String name, boolean versioned, boolean locked) {
+public record RemoteBucket(RawS3Client client, String name, boolean versioned, boolean locked) {
     static final int PAGE_VERSIONS = 1_000;
 
     /** Limits the versions in memory for one key, and for one page's keys. */
     static final int VERSIONS_MAX = 50_000;
 
-    S3Request request(String method, String key) {
+    /** Reads a bucket's settings. */
+    public static RemoteBucket inspect(RawS3Client client, String name) throws IOException {
+        RemoteBucket plain = new RemoteBucket(client, name, false, false);
+        return new RemoteBucket(
+                client,
+                name,
+                !SettingsMigration.versioning(plain).isEmpty(),
+                SettingsMigration.isLocked(plain));
+    }
+
+    public boolean isVersioningEnabled() throws IOException {
+        return SettingsMigration.versioning(this).equals("Enabled");
+    }
+
+    /** Returns the current version that a HEAD response describes. */
+    static ListedKeyVersion described(String key, Headers head) throws ProtocolException {
+        Long modifiedMs = HttpDate.parse(Objects.toString(head.first("last-modified")));
+        String length = Objects.toString(head.first("content-length"));
+        String etag = head.first("etag");
+        if (modifiedMs == null || etag == null || !length.matches("[0-9]{1,15}")) {
+            throw new ProtocolException("the response lacks the object's time, ETag or size");
+        }
+        return new ListedKeyVersion(
+                key,
+                null,
+                false,
+                true,
+                Preconditions.unquote(etag),
+                Long.parseLong(length),
+                modifiedMs);
+    }
+
+    public S3Request request(String method, String key) {
         return S3Request.of(method, name, key);
     }
 
-    S3Request request(String method, ListedKeyVersion version) {
+    public S3Request request(String method, ListedKeyVersion version) {
         return request(method, version.key()).with("versionId", version.id());
     }
 
@@ -68,7 +103,7 @@ record RemoteBucket(RawS3Client client, String name, boolean versioned, boolean 
     }
 
     /** Returns the headers of a key's current version, or null if it has none. */
-    @Nullable Headers head(String key) throws IOException {
+    public @Nullable Headers head(String key) throws IOException {
         try {
             return client.call(request("HEAD", key));
         } catch (RejectedRequestException e) {
@@ -79,7 +114,8 @@ record RemoteBucket(RawS3Client client, String name, boolean versioned, boolean 
         }
     }
 
-    ListingPage page(String prefix, Map<String, String> position, int countMax) throws IOException {
+    public ListingPage page(String prefix, Map<String, String> position, int countMax)
+            throws IOException {
         S3Request request =
                 new S3Request("GET", name, "", position, Map.of())
                         .with("prefix", prefix)

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
 /** Counts the work of one run, collects its findings, and limits its rate. Thread-safe. */
 public final class RunLedger {
@@ -31,6 +32,8 @@ public final class RunLedger {
     private Map<String, String> page;
     private String finishedKey;
     private MigrationTotals totals;
+    private volatile Predicate<String> isClaimed = _ -> false;
+    private volatile boolean readsThrough;
 
     /** A resumed run finds these again, so they count only when their page is finished. */
     private long pendingProblems;
@@ -60,7 +63,7 @@ public final class RunLedger {
     }
 
     /** Returns the keys of the open uploads by upload id, for the run to change. */
-    Map<String, String> uploads() {
+    public Map<String, String> uploads() {
         return uploads;
     }
 
@@ -88,7 +91,35 @@ public final class RunLedger {
     }
 
     void problem(String key, String text) {
-        report(MigrationFinding.Level.PROBLEM, key, text);
+        if (key.isEmpty() || !skips(key)) {
+            report(MigrationFinding.Level.PROBLEM, key, text);
+        }
+    }
+
+    /** Leaves out the keys that clients change during a read-through, before or during the run. */
+    public void skip(Predicate<String> claimed) {
+        isClaimed = claimed;
+    }
+
+    /**
+     * Leaves the settings to the clients, who have used the bucket since the settings were copied.
+     */
+    public void readThrough(boolean isAttached) {
+        readsThrough = isAttached;
+    }
+
+    boolean readsThrough() {
+        return readsThrough;
+    }
+
+    boolean skips(String key) {
+        boolean skipped = isClaimed.test(key);
+        if (skipped) {
+            note(
+                    key,
+                    "keys that clients have changed here were copied before that, and are not compared again");
+        }
+        return skipped;
     }
 
     private void report(MigrationFinding.Level level, String key, String text) {

@@ -9,6 +9,7 @@ import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
 import io.cyxcloud.server.migration.core.RunMode;
 import io.cyxcloud.server.s3client.http.RawS3Client;
+import io.cyxcloud.server.s3client.http.RejectedRequestException;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,14 @@ import org.jspecify.annotations.Nullable;
 record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode, RunLedger ledger) {
     /** These take effect last, so that no rule expires or publishes a partly copied key. */
     private static final List<String> COPIED =
-            List.of("object-lock", "tagging", "cors", "website", "policy", "lifecycle");
+            List.of(
+                    "object-lock",
+                    "tagging",
+                    "cors",
+                    "website",
+                    "publicAccessBlock",
+                    "policy",
+                    "lifecycle");
 
     /** Each names something of the source, such as a queue or a key, if it has such an element. */
     private static final Map<String, Pattern> NOT_COPIED =
@@ -71,6 +79,24 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
         }
     }
 
+    /** Also copies every setting but the lifecycle, which must not see partly copied keys. */
+    void prepareForClients() throws IOException {
+        prepare();
+        for (String setting : COPIED) {
+            try {
+                if (!setting.equals("lifecycle")) {
+                    migrate(setting);
+                }
+            } catch (ProtocolException | RejectedRequestException e) {
+                throw new IOException(notCopied(setting, e), e);
+            }
+        }
+    }
+
+    private static String notCopied(String setting, IOException cause) {
+        return "the %s setting is not copied: %s".formatted(setting, cause.getMessage());
+    }
+
     void finish() throws IOException {
         String versioning = versioning(source);
         if (source.versioned() && !versioning.equals(versioning(target))) {
@@ -88,8 +114,7 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
                 if (Retries.isTransient(e)) {
                     throw e;
                 }
-                ledger.problem(
-                        "", "the %s setting is not copied: %s".formatted(setting, e.getMessage()));
+                ledger.problem("", notCopied(setting, e));
             }
         }
     }
@@ -113,6 +138,12 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
         if (found.equals(wanted)) {
             return;
         }
+        if (ledger.readsThrough() && !(setting.equals("lifecycle") && found.isEmpty())) {
+            ledger.note(
+                    "",
+                    "the %s setting has changed since the read-through began".formatted(setting));
+            return;
+        }
         if (document == null || wanted.isEmpty()) {
             ledger.problem(
                     "",
@@ -123,6 +154,9 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
         if (!found.isEmpty()) {
             throw new ProtocolException(
                     "this bucket already has a different one; remove that to copy it");
+        }
+        if (setting.equals("policy") && mode == RunMode.COPY) {
+            migrate("publicAccessBlock"); // Without it, the policy could make the bucket public.
         }
         validate(setting, document);
         if (mode == RunMode.COPY) {

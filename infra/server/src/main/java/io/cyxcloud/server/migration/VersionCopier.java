@@ -24,8 +24,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Streams single versions from the source to the target. Blocking and thread-safe. */
-record VersionCopier(RemoteBucket source, RemoteBucket target, RunLedger ledger) {
+/**
+ * Streams single versions from the source to the target. Blocking and thread-safe.
+ *
+ * @param overrides headers that replace those of the source when a version is created
+ */
+public record VersionCopier(
+        RemoteBucket source, RemoteBucket target, RunLedger ledger, Map<String, String> overrides) {
     private static final Logger LOG = LoggerFactory.getLogger(VersionCopier.class);
     private static final long PUT_BYTES_MAX = 5L << 30;
     private static final long RANGE_BYTES = 256L << 20;
@@ -41,27 +46,73 @@ record VersionCopier(RemoteBucket source, RemoteBucket target, RunLedger ledger)
      * @return that value for the next version
      */
     String copy(ListedKeyVersion version, String after) throws IOException {
-        Map<String, String> imported =
+        return position(send(version, importHeaders(version, ImportHeaders.AFTER, after)), version);
+    }
+
+    /** Returns the headers that keep a version's time and ETag, and one that gives its position. */
+    public static Map<String, String> importHeaders(
+            ListedKeyVersion version, String name, String position) {
+        Map<String, String> headers =
                 new TreeMap<>(
                         Map.of(
-                                ImportHeaders.AFTER,
-                                after,
+                                name,
+                                position,
                                 ImportHeaders.TIME,
                                 IsoTime.format(version.modifiedMs())));
-        Headers written;
-        if (version.marker()) {
-            written =
-                    target.client()
-                            .call(target.request("DELETE", version.key()).withHeaders(imported));
-        } else {
-            imported.put(ImportHeaders.ETAG, version.etag());
-            written =
-                    version.sizeBytes() > PUT_BYTES_MAX
-                                    || (version.etag().contains("-") && version.sizeBytes() > 0)
-                            ? copyInParts(version, imported)
-                            : copyWhole(version, imported);
+        if (!version.marker()) {
+            headers.put(ImportHeaders.ETAG, version.etag());
         }
-        return position(written.first("x-amz-version-id"), version);
+        return headers;
+    }
+
+    /**
+     * Writes a version or a delete marker, and returns its id at the target, if it has one.
+     *
+     * @param imported further headers of the request that commits it
+     */
+    public @Nullable String send(ListedKeyVersion version, Map<String, String> imported)
+            throws IOException {
+        Headers written =
+                version.marker()
+                        ? target.client()
+                                .call(target.request("DELETE", version.key()).withHeaders(imported))
+                        : isSentInParts(version)
+                                ? copyInParts(version, imported)
+                                : copyWhole(version, imported);
+        return written.first("x-amz-version-id");
+    }
+
+    public static boolean isSentInParts(ListedKeyVersion version) {
+        return version.sizeBytes() > PUT_BYTES_MAX
+                || (version.etag().contains("-") && version.sizeBytes() > 0);
+    }
+
+    /** Returns whether a copy has the headers and the user metadata of a version. */
+    public boolean hasSameMetadata(ListedKeyVersion version, ListedKeyVersion copy)
+            throws IOException {
+        return properties(source, version).metadata().equals(properties(target, copy).metadata());
+    }
+
+    /** Gives a copy the tags and the locks of a version. */
+    public void copyProperties(ListedKeyVersion version, ListedKeyVersion copy) throws IOException {
+        VersionProperties found = properties(target, copy);
+        VersionProperties wanted = properties(source, version);
+        for (Map.Entry<String, String> change : wanted.changesFrom(found).entrySet()) {
+            // The target may have a longer retention of its own.
+            if (!change.getKey().equals("retention") || wanted.retainsLongerThan(found)) {
+                var _ =
+                        target.client()
+                                .call(
+                                        target.request("PUT", copy).with(change.getKey(), ""),
+                                        change.getValue().getBytes(StandardCharsets.UTF_8));
+            }
+        }
+    }
+
+    private static VersionProperties properties(RemoteBucket bucket, ListedKeyVersion version)
+            throws IOException {
+        return VersionProperties.read(
+                bucket, version, bucket.client().call(bucket.request("HEAD", version)), true);
     }
 
     /** Returns the value of {@link ImportHeaders#AFTER} for a version with an id at the target. */
@@ -87,6 +138,7 @@ record VersionCopier(RemoteBucket source, RemoteBucket target, RunLedger ledger)
                     version.key(),
                     "objects with SSE-KMS are encrypted with the bucket's default key");
         }
+        headers.putAll(overrides);
         return headers;
     }
 

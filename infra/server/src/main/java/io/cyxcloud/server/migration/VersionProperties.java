@@ -142,4 +142,12 @@ record VersionProperties(
         }
         return changes;
     }
+
+    boolean retainsLongerThan(VersionProperties other) {
+        return retention != null
+                && (other.retention == null
+                        || (retention.untilMs() >= other.retention.untilMs()
+                                && (retention.mode().equals(other.retention.mode())
+                                        || retention.mode().equals("COMPLIANCE"))));
+    }
 }

@@ -2,7 +2,6 @@ package io.cyxcloud.server.roles;
 
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.s3.auth.core.Credential;
-import io.cyxcloud.s3.auth.core.RequestSigner;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.identity.IdentityFollower;
 import io.cyxcloud.s3.identity.SessionTokens;
@@ -24,11 +23,14 @@ import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.metrics.ClusterMeters;
 import io.cyxcloud.server.metrics.MigrationMeters;
+import io.cyxcloud.server.metrics.ProtectionMeters;
 import io.cyxcloud.server.migration.MigrationStore;
 import io.cyxcloud.server.migration.MigrationWorker;
 import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.server.replication.ReplicationWorker;
 import io.cyxcloud.server.s3client.http.RawS3Client;
 import io.cyxcloud.server.schemas.http.RegistryRoutes;
+import io.cyxcloud.server.snapshot.SnapshotWorker;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -68,15 +70,24 @@ final class ConsoleRole {
             var _ = ConsoleSection.publicEndpoint(config, null); // rejects an invalid setting now
             MigrationStore migrations = new MigrationStore(cluster.metadata(), secrets);
             MigrationMeters copied = new MigrationMeters(parts.add(context.meters()));
-            RequestSigner signer =
-                    new RequestSigner(
-                            root.accessKey(), root.secret(), null, config.gateway().region(), "s3");
             Supplier<RawS3Client> gateway =
-                    () ->
-                            RawS3Client.ofGateway(
-                                    ConsoleSection.gateway(config),
-                                    signer,
-                                    tls == null ? null : tls.certificate());
+                    () -> GatewayRole.rootClient(config, root, ConsoleSection.gateway(config));
+            ProtectionMeters protection =
+                    new ProtectionMeters(
+                            parts.add(context.meters()),
+                            cluster.shared(
+                                    SnapshotWorker.class,
+                                    () -> new SnapshotWorker(cluster.metadata())));
+            var _ =
+                    cluster.shared(
+                            ReplicationWorker.class,
+                            () ->
+                                    new ReplicationWorker(
+                                            cluster.metadata(),
+                                            context.kafka(),
+                                            secrets,
+                                            gateway,
+                                            protection));
             var _ =
                     cluster.shared(
                             MigrationWorker.class,

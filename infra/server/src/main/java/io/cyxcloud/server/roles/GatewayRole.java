@@ -19,6 +19,7 @@ import io.cyxcloud.placement.client.IdentityClient;
 import io.cyxcloud.s3.S3Gateway;
 import io.cyxcloud.s3.acl.core.Ownership;
 import io.cyxcloud.s3.auth.core.Credential;
+import io.cyxcloud.s3.auth.core.RequestSigner;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.http.Probes;
 import io.cyxcloud.s3.iam.IamDirectory;
@@ -38,6 +39,7 @@ import io.cyxcloud.s3.proxy.TrustedProxies;
 import io.cyxcloud.s3.request.RequestListener;
 import io.cyxcloud.server.broker.BrokerDiskGate;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.config.sections.ConsoleSection;
 import io.cyxcloud.server.config.sections.IngestSection;
 import io.cyxcloud.server.config.sections.KeySection;
 import io.cyxcloud.server.config.sections.RegionSection;
@@ -48,15 +50,19 @@ import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.metrics.GatewayMeters;
 import io.cyxcloud.server.metrics.HealthChecks;
+import io.cyxcloud.server.migration.MigrationStore;
+import io.cyxcloud.server.migration.ReadThroughSources;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.process.LogSetup;
 import io.cyxcloud.server.process.StartupWatch;
+import io.cyxcloud.server.s3client.http.RawS3Client;
 import io.cyxcloud.server.wiring.PlacedChunkDirectory;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.Transport;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -64,6 +70,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -207,6 +214,7 @@ final class GatewayRole {
                 context.traces()
                         .ofGateway(
                                 withRequestIdMdc(listener(config, context, meters, gate, parts)));
+        AtomicInteger port = new AtomicInteger(gateway.port());
         S3Gateway listening =
                 parts.add(
                         S3Gateway.start(
@@ -223,10 +231,31 @@ final class GatewayRole {
                                         secrets,
                                         webIdentities(config.gateway()),
                                         AuditLog.of(context.foregroundLog())),
-                                probes(config, context.healthChecks(), metadata)));
+                                probes(config, context.healthChecks(), metadata),
+                                parts.add(
+                                        new ReadThroughSources(
+                                                metadata,
+                                                new MigrationStore(metadata, secrets),
+                                                () ->
+                                                        rootClient(
+                                                                config,
+                                                                root,
+                                                                ConsoleSection.localGateway(
+                                                                        config, port.get()))))));
+        port.set(listening.port());
         GatewayMeters.watch(parts.add(context.meters()), listening);
         GatewayMeters.watch(parts.add(context.meters()), path);
         return new Listening(listening, path, gate);
+    }
+
+    /** Opens a client of one of this cluster's gateways, with the root key. */
+    static RawS3Client rootClient(CyxConfig config, RootCredentials root, URI endpoint) {
+        GatewayConfig.Tls tls = tls(config.gateway());
+        return RawS3Client.ofGateway(
+                endpoint,
+                new RequestSigner(
+                        root.accessKey(), root.secret(), null, config.gateway().region(), "s3"),
+                tls == null ? null : tls.certificate());
     }
 
     private static Probes probes(CyxConfig config, HealthChecks health, Metadata metadata) {

@@ -241,7 +241,7 @@ public final class StatusReport {
         return health.name().toLowerCase(Locale.ROOT);
     }
 
-    static String size(long bytes) {
+    public static String size(long bytes) {
         double value = bytes;
         int unit = 0;
         while (value >= 1_024 && unit < UNITS.length - 1) {

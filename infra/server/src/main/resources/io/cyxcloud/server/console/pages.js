@@ -11,6 +11,7 @@ export const SECTIONS = [
     title: 'Buckets', key: 'b', pages: [
       {path: 'buckets', module: 'buckets/list.js', name: 'buckets', tab: 'Buckets'},
       {path: 'migrations', module: 'buckets/migrations.js', name: 'migrations', tab: 'Migrations', needs: 'listMigrations'},
+      {path: 'replication', module: 'buckets/replication.js', name: 'replication', tab: 'Replication', needs: 'listReplication'},
       {path: 'bucket', module: 'buckets/settings.js', name: 'settings'},
       {path: 'objects', module: 'objects/browse.js', name: 'objects'},
       {path: 'object', module: 'objects/object.js', name: 'object'},
@@ -19,6 +20,7 @@ export const SECTIONS = [
   {
     title: 'History', key: 'h', pages: [
       {path: 'history', module: 'history/history.js', name: 'history', tab: 'History', needs: 'getHistoryWindow'},
+      {path: 'snapshots', module: 'history/snapshots.js', name: 'snapshots', tab: 'Snapshots', needs: 'listSnapshots'},
       {path: 'erasures', module: 'history/erasures.js', name: 'erasures', tab: 'Erasures', needs: 'listErasures'},
       {path: 'jobs', module: 'history/jobs.js', name: 'jobs', tab: 'Jobs', needs: 'listJobs'},
     ],

@@ -35,7 +35,7 @@ class DataFormatTest {
             Files.writeString(root.resolve(DATA.get(kind)), "data");
             kind.require(root);
         }
-        assertThat(root.resolve("node-format-7")).isEmptyFile();
+        assertThat(root.resolve("node-format-8")).isEmptyFile();
     }
 
     @Test
@@ -54,9 +54,9 @@ class DataFormatTest {
 
     @Test
     void rejectsANewerFormat() throws IOException {
-        Files.createFile(root.resolve("node-format-8"));
+        Files.createFile(root.resolve("node-format-9"));
         assertThatThrownBy(() -> DataFormat.NODE.require(root))
-                .hasMessageContaining("has data format 8");
+                .hasMessageContaining("has data format 9");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.cyxcloud.events.state.BucketState;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.RecordCopy;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.api.Metadata;
@@ -120,7 +121,10 @@ public final class Audit {
             AuditVisitor listed = new AuditVisitor(workers);
             while (buckets.hasNext() && !listed.isFull()) {
                 try {
-                    scanner.scan(buckets.next(), listed);
+                    BucketRow bucket = buckets.next();
+                    scanner.scan(bucket, listed);
+                    scanner.scan(
+                            RecordCopy.with(bucket, "bucket", bucket.bucket().retained()), listed);
                 } catch (NoSuchBucketException e) {
                     // the bucket was deleted during the audit
                 }

@@ -1,5 +1,6 @@
 package io.cyxcloud.tools.salvage;
 
+import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.StreamOrigin;
@@ -34,6 +35,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
@@ -83,7 +85,7 @@ final class LoggedObjects implements AutoCloseable {
         return versions;
     }
 
-    /** Returns the existing versions that share the streams of another object. */
+    /** Returns the existing versions that share the data of another object. */
     List<FoundVersion> copies() {
         return copies;
     }
@@ -193,8 +195,29 @@ final class LoggedObjects implements AutoCloseable {
                                 version.modifiedMs()));
             }
         });
+        stored.forEachShared(
+                names.keySet(),
+                (bucket, key, row) -> {
+                    ObjectVersion version = row.version();
+                    ObjectBody body = version.body();
+                    if (body instanceof Inline inline) {
+                        bytes.put(rowKey(inline), inline.ciphertext().toArray());
+                        body = inline.withoutCiphertext();
+                    }
+                    if (!(body instanceof ObjectBody.Streamed)) {
+                        known.addShared(body.dataKeys().getFirst());
+                    }
+                    copies.add(
+                            new FoundVersion(
+                                    StreamOrigin.of(
+                                            Objects.requireNonNull(names.get(bucket)),
+                                            key,
+                                            version),
+                                    body,
+                                    version.modifiedMs()));
+                });
         for (StoredVersions.ErasedKey erased : stored.erasedKeys()) {
-            if (!erased.bucket().equals(SystemBucket.ID)) {
+            if (!erased.bucket().equals(SystemBucket.ID) && !erased.bucket().isRetained()) {
                 known.addErasure(
                         names.get(erased.bucket()),
                         erased.key(),

@@ -3,6 +3,7 @@ package io.cyxcloud.tools.salvage;
 import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.object.Encryption;
+import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
@@ -101,7 +102,14 @@ public final class Salvage implements AutoCloseable {
             List<FoundVersion> inPacks = packed.versions(logged.known()::isInline);
             List<FoundVersion> others = new ArrayList<>(small);
             others.addAll(inPacks);
-            FoundCopies copies = FoundCopies.of(logged.copies(), streams);
+            FoundCopies copies =
+                    FoundCopies.of(
+                            logged.copies().stream()
+                                    .filter(one ->
+                                            !(one.body() instanceof ObjectBody.Packed entry)
+                                                    || !packed.copiesOf(entry).isEmpty())
+                                    .toList(),
+                            streams);
             others.addAll(copies.versions());
             List<FoundObject> objects =
                     select(

@@ -59,7 +59,10 @@ class AuditPagingTest {
                                 .all()
                                 .complete())
                 .isTrue();
-        assertThat(listed).hasSize(BUCKET_COUNT + 1).contains(SystemBucket.ID);
+        assertThat(listed)
+                .as("each with its retained objects")
+                .hasSize(2 * (BUCKET_COUNT + 1))
+                .contains(SystemBucket.ID);
     }
 
     private Object invokeMetadata(Object proxy, Method method, Object[] arguments)

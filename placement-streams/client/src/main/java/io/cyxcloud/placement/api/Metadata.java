@@ -6,6 +6,7 @@ import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.ForClone;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.query.BucketReply;
@@ -14,13 +15,19 @@ import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.query.CompactionReason;
 import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.events.query.MetadataQuery.FindCloneSpace;
+import io.cyxcloud.events.query.MetadataQuery.FindClones;
+import io.cyxcloud.events.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.events.query.MetadataResponse.CloneSpaceResponse;
+import io.cyxcloud.events.query.MetadataResponse.ClonesResponse;
 import io.cyxcloud.events.query.MetadataResponse.CodedStreamsResponse;
 import io.cyxcloud.events.query.MetadataResponse.GenerationsResponse;
 import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.query.MetadataResponse.KeyUsesResponse;
 import io.cyxcloud.events.query.MetadataResponse.PacksResponse;
 import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
+import io.cyxcloud.events.query.MetadataResponse.UnreplicatedResponse;
 import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.PartPage;
@@ -220,6 +227,24 @@ public interface Metadata extends AutoCloseable {
      */
     HeldShardsResponse shardsOnNode(
             int partition, NodeId node, @Nullable ChunkId from, int chunksMax);
+
+    /** Executes a command in some object partitions concurrently, and returns their replies. */
+    List<ObjectReply> executeIn(List<Integer> partitions, ForClone command);
+
+    /** Returns snapshots and forks as one partition knows them. */
+    ClonesResponse clones(FindClones query);
+
+    /** Returns a page of the space that clones hold exclusively in one partition. */
+    CloneSpaceResponse cloneSpace(FindCloneSpace query);
+
+    /** Returns a page of the keys that were changed during a read-through migration. */
+    ObjectPage claims(ListQuery query);
+
+    /** Returns whether {@link #claims} has a key. */
+    boolean isClaimed(BucketId bucket, String key);
+
+    /** Returns a page of one partition's versions that await replication. */
+    UnreplicatedResponse unreplicated(FindUnreplicated query);
 
     /** Returns the number of object partitions. */
     int objectPartitions();

@@ -37,13 +37,14 @@ final class BucketNames {
      */
     <C extends ForKey> List<ForKey> attribute(List<C> commands, Function<C, String> task) {
         Map<BucketId, String> found =
-                names.getAll(commands.stream().map(ForKey::bucket).toList(), this::load);
+                names.getAll(
+                        commands.stream().map(one -> one.bucket().visible()).toList(), this::load);
         return commands.stream()
                 .map(command ->
                         command.withOrigin(
                                 RequestOrigin.system(
                                         task.apply(command),
-                                        found.getOrDefault(command.bucket(), ""))))
+                                        found.getOrDefault(command.bucket().visible(), ""))))
                 .toList();
     }
 

@@ -54,6 +54,11 @@ final class FenceAwareWrites {
         ForKey command = first;
         while (true) {
             ObjectReply reply = commands.execute(command, deadline);
+            if (reply instanceof ObjectRejected paused
+                    && paused.reason() == Rejection.WRITES_PAUSED) {
+                deadline.sleep(RETRY_BACKOFF);
+                continue;
+            }
             if (!(reply instanceof ObjectRejected rejected)
                     || rejected.reason() != Rejection.BUCKET_FENCED) {
                 return reply;

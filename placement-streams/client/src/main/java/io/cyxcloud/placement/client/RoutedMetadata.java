@@ -7,6 +7,7 @@ import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.ForClone;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.query.BucketReply;
@@ -22,6 +23,8 @@ import io.cyxcloud.events.query.MetadataQuery.FindAnnotations;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataQuery.FindChunkCounts;
 import io.cyxcloud.events.query.MetadataQuery.FindChunks;
+import io.cyxcloud.events.query.MetadataQuery.FindCloneSpace;
+import io.cyxcloud.events.query.MetadataQuery.FindClones;
 import io.cyxcloud.events.query.MetadataQuery.FindCodedStreams;
 import io.cyxcloud.events.query.MetadataQuery.FindDueTransitions;
 import io.cyxcloud.events.query.MetadataQuery.FindGenerations;
@@ -35,6 +38,8 @@ import io.cyxcloud.events.query.MetadataQuery.FindPacks;
 import io.cyxcloud.events.query.MetadataQuery.FindParts;
 import io.cyxcloud.events.query.MetadataQuery.FindSetting;
 import io.cyxcloud.events.query.MetadataQuery.FindStoredSize;
+import io.cyxcloud.events.query.MetadataQuery.FindUnreplicated;
+import io.cyxcloud.events.query.MetadataQuery.ListClaims;
 import io.cyxcloud.events.query.MetadataQuery.ListObjects;
 import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.events.query.MetadataQuery.ListUploads;
@@ -44,6 +49,8 @@ import io.cyxcloud.events.query.MetadataResponse.AnnotationsResponse;
 import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.events.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.events.query.MetadataResponse.ChunksResponse;
+import io.cyxcloud.events.query.MetadataResponse.CloneSpaceResponse;
+import io.cyxcloud.events.query.MetadataResponse.ClonesResponse;
 import io.cyxcloud.events.query.MetadataResponse.CodedStreamsResponse;
 import io.cyxcloud.events.query.MetadataResponse.GenerationsResponse;
 import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
@@ -56,6 +63,7 @@ import io.cyxcloud.events.query.MetadataResponse.PartsResponse;
 import io.cyxcloud.events.query.MetadataResponse.SettingResponse;
 import io.cyxcloud.events.query.MetadataResponse.StoredSizeResponse;
 import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
+import io.cyxcloud.events.query.MetadataResponse.UnreplicatedResponse;
 import io.cyxcloud.events.query.MetadataResponse.UploadPageResponse;
 import io.cyxcloud.events.query.MetadataResponse.VersionPageResponse;
 import io.cyxcloud.events.query.ObjectPage;
@@ -430,6 +438,50 @@ public final class RoutedMetadata implements Metadata {
     }
 
     @Override
+    public List<ObjectReply> executeIn(List<Integer> partitions, ForClone command) {
+        Deadline until = Deadline.in(deadline);
+        return client.inParallel(
+                partitions.stream()
+                        .<Supplier<ObjectReply>>map(
+                                partition -> () -> commands.execute(command, partition, until))
+                        .toList(),
+                until);
+    }
+
+    @Override
+    public ClonesResponse clones(FindClones query) {
+        return client.query(query, ClonesResponse.class, Deadline.in(deadline));
+    }
+
+    @Override
+    public CloneSpaceResponse cloneSpace(FindCloneSpace query) {
+        return client.query(query, CloneSpaceResponse.class, Deadline.in(deadline));
+    }
+
+    @Override
+    public ObjectPage claims(ListQuery query) {
+        return listOnce(ListClaims::new, query, Deadline.in(deadline)).value();
+    }
+
+    @Override
+    public boolean isClaimed(BucketId bucket, String key) {
+        var query =
+                new ListClaims(
+                        commands.partitionOf(bucket, key), new ListQuery(bucket, key, "", "", 1));
+        return client
+                .query(query, ObjectPageResponse.class, Deadline.in(deadline))
+                .page()
+                .entries()
+                .stream()
+                .anyMatch(first -> first.key().equals(key));
+    }
+
+    @Override
+    public UnreplicatedResponse unreplicated(FindUnreplicated query) {
+        return client.query(query, UnreplicatedResponse.class, Deadline.in(deadline));
+    }
+
+    @Override
     public int objectPartitions() {
         return commands.objectPartitions();
     }
@@ -523,8 +575,11 @@ public final class RoutedMetadata implements Metadata {
                 PageMerger.initialFetchSize(query.keysMax(), commands.objectPartitions());
         ListQuery first = query.page(query.startAfter(), keysPerPartition);
         List<ObjectPageResponse> responses =
-                queryAllPartitions(
-                        p -> queryFactory.apply(p, first), ObjectPageResponse.class, until);
+                new ArrayList<>(
+                        queryAllPartitions(
+                                p -> queryFactory.apply(p, first),
+                                ObjectPageResponse.class,
+                                until));
         PageMerger<ListedObject> merge =
                 new PageMerger<>(
                         responses.stream().map(a -> ListingPages.listing(a.page())).toList(),
@@ -540,6 +595,7 @@ public final class RoutedMetadata implements Metadata {
                 calls.add(() -> client.query(next, ObjectPageResponse.class, until));
             }
             List<ObjectPageResponse> further = client.inParallel(calls, until);
+            further.stream().filter(one -> one.fencedBy() != null).forEach(responses::add);
             for (int i = 0; i < further.size(); i++) {
                 merge.add(incomplete.get(i), ListingPages.listing(further.get(i).page()));
             }
@@ -548,13 +604,39 @@ public final class RoutedMetadata implements Metadata {
                 ListingPages.page(merge.page()), anyFence(responses, ObjectPageResponse::fencedBy));
     }
 
+    /** Skips the empty pages that a clone's partitions can return. */
     private FencedRead<VersionPage> versionsOnce(VersionsQuery query, Deadline until) {
+        FencedRead<VersionPage> read = mergeVersions(query, until);
+        while (read.value().truncated()
+                && read.value().entries().isEmpty()
+                && read.value().commonPrefixes().isEmpty()) {
+            read =
+                    mergeVersions(
+                            new VersionsQuery(
+                                    query.bucket(),
+                                    query.prefix(),
+                                    query.delimiter(),
+                                    read.value().nextKeyMarker(),
+                                    null,
+                                    query.entriesMax()),
+                            until);
+        }
+        // A client's marker within a common prefix would skip all of it, so the page ends at its
+        // last item.
+        var items =
+                new Listing<>(
+                        ListingPages.versionListing(read.value()).items(),
+                        read.value().truncated());
+        return new FencedRead<>(ListingPages.versionPage(items), read.fencedBy());
+    }
+
+    private FencedRead<VersionPage> mergeVersions(VersionsQuery query, Deadline until) {
         List<VersionPageResponse> responses =
                 queryAllPartitions(
                         p -> new ListVersions(p, query), VersionPageResponse.class, until);
         VersionPage page =
                 ListingPages.versionPage(
-                        Listing.merge(
+                        Listing.mergePartiallyScanned(
                                 responses.stream()
                                         .map(a -> ListingPages.versionListing(a.page()))
                                         .toList(),

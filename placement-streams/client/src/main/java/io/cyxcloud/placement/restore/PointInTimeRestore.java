@@ -3,6 +3,7 @@ package io.cyxcloud.placement.restore;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.object.WriteCondition.IfAbsent;
 import io.cyxcloud.events.object.WriteCondition.IfEtag;
@@ -27,25 +28,30 @@ import io.cyxcloud.placement.api.OutOfHistoryException;
 import io.cyxcloud.placement.api.RetainedHistory;
 import io.cyxcloud.placement.restore.core.KeyChange;
 import io.cyxcloud.placement.restore.core.ListingDiff;
+import io.cyxcloud.placement.restore.core.PagePair;
 import io.cyxcloud.placement.restore.core.RestoredVersions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores a bucket to its state at a given log time, using ordinary commands. Deleted and
- * overwritten objects are committed again as new versions that reference the old data. Objects
- * added since then are deleted.
+ * Restores a bucket to its state at a given log time or in a snapshot, using ordinary commands.
+ * Deleted and overwritten objects are committed again as new versions that reference the old data.
+ * Objects added since then are deleted.
  *
  * <p>Each command is conditional on the key being unchanged since it was listed, so concurrent
  * writers win. The restore is idempotent: another run continues an interrupted one and finds
@@ -98,9 +104,11 @@ public final class PointInTimeRestore {
     private final String prefix;
     private final long timeMs;
     private final long untilMs;
+    private final @Nullable BucketId snapshot;
     private final Supplier<UUID> ids;
     private @Nullable Guard guard;
     private RequestOrigin origin;
+    private long keptAfterMs = Long.MAX_VALUE;
 
     /**
      * Prepares a restore.
@@ -126,8 +134,26 @@ public final class PointInTimeRestore {
         this.bucket = bucket.bucket();
         this.prefix = prefix;
         this.timeMs = timeMs;
+        this.snapshot = null;
         // A version that was current at timeMs cannot have been released before timeMs.
         this.untilMs = timeMs + retained.horizonMs();
+        this.ids = ids;
+        this.origin = RequestOrigin.system("restore", bucket.name());
+    }
+
+    /** Prepares a restore of one of the bucket's snapshots. */
+    public PointInTimeRestore(
+            Metadata metadata,
+            BucketRow bucket,
+            String prefix,
+            BucketId snapshot,
+            Supplier<UUID> ids) {
+        this.metadata = metadata.pinnedTo(bucket);
+        this.bucket = bucket.bucket();
+        this.prefix = prefix;
+        this.snapshot = snapshot;
+        this.timeMs = 0;
+        this.untilMs = 0;
         this.ids = ids;
         this.origin = RequestOrigin.system("restore", bucket.name());
     }
@@ -154,11 +180,50 @@ public final class PointInTimeRestore {
      *     reused
      */
     public void run(boolean dryRun, Progress progress) {
+        Iterator<ListedObject> present = listAll(bucket, metadata::list);
         ListingDiff changes =
-                new ListingDiff(
-                        listAll(query -> metadata.listAsOf(query, timeMs)),
-                        listAll(metadata::list),
-                        timeMs);
+                snapshot != null
+                        ? new ListingDiff(listAll(snapshot, metadata::list), present)
+                        : new ListingDiff(
+                                listAll(bucket, query -> metadata.listAsOf(query, timeMs)),
+                                present,
+                                timeMs);
+        undoAll(changes, changes::scannedCount, dryRun, progress);
+    }
+
+    /**
+     * Restores the next keys of a snapshot, and returns the last of them; null at the end.
+     *
+     * @param startedMs the log time after which writes are left alone, Unix ms
+     */
+    public @Nullable String runPage(
+            String after, int changesMax, long startedMs, Progress progress) {
+        keptAfterMs = startedMs;
+        PagePair pages =
+                new PagePair(
+                        metadata.list(
+                                new ListQuery(
+                                        Objects.requireNonNull(snapshot),
+                                        prefix,
+                                        "",
+                                        after,
+                                        ListQuery.KEYS_MAX)),
+                        metadata.list(
+                                new ListQuery(bucket, prefix, "", after, ListQuery.KEYS_MAX)));
+        ListingDiff diff = pages.diff(ListingDiff::new);
+        List<KeyChange> changes = new ArrayList<>();
+        while (changes.size() < changesMax && diff.hasNext()) {
+            changes.add(diff.next());
+        }
+        undoAll(changes.iterator(), diff::scannedCount, false, progress);
+        return changes.size() == changesMax ? changes.getLast().key() : pages.end();
+    }
+
+    private void undoAll(
+            Iterator<KeyChange> changes,
+            LongSupplier scannedCount,
+            boolean dryRun,
+            Progress progress) {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             while (changes.hasNext()) {
                 List<Future<@Nullable Step>> steps = new ArrayList<>();
@@ -172,10 +237,10 @@ public final class PointInTimeRestore {
                         progress.step(done);
                     }
                 }
-                progress.keysScanned(changes.scannedCount());
+                progress.keysScanned(scannedCount.getAsLong());
             }
         }
-        progress.keysScanned(changes.scannedCount());
+        progress.keysScanned(scannedCount.getAsLong());
     }
 
     private static @Nullable Step result(Future<@Nullable Step> step) {
@@ -206,7 +271,10 @@ public final class PointInTimeRestore {
                 ObjectRow currentRow = metadata.find(bucket, now.key(), null).row();
                 if (pastRow != null
                         && currentRow != null
-                        && RestoredVersions.isEquivalent(pastRow.version(), currentRow.version())) {
+                        && RestoredVersions.isEquivalent(pastRow.version(), currentRow.version())
+                        && (snapshot == null
+                                || annotations(snapshot, now.key(), pastRow)
+                                        .equals(annotations(bucket, now.key(), currentRow)))) {
                     yield null;
                 }
                 yield isAsListed(currentRow, now)
@@ -222,7 +290,7 @@ public final class PointInTimeRestore {
      * time.
      */
     private Step delete(KeyChange change, ListedObject now, boolean dryRun) {
-        FoundVersion then = metadata.findAsOf(bucket, now.key(), timeMs);
+        FoundVersion then = findPast(now.key());
         if (then.row() != null) {
             return new Step(
                     change, Outcome.IMPOSSIBLE, "it existed at that time but was not listed");
@@ -253,9 +321,10 @@ public final class PointInTimeRestore {
      * Compares the timestamp as well as the ETag, because identical bytes may have been rewritten
      * or the tags changed.
      */
-    private static boolean isAsListed(@Nullable ObjectRow currentRow, ListedObject listed) {
+    private boolean isAsListed(@Nullable ObjectRow currentRow, ListedObject listed) {
         return currentRow != null
                 && currentRow.sinceMs() == listed.sinceMs()
+                && listed.sinceMs() <= keptAfterMs
                 && currentRow.version().etag().equals(listed.etag());
     }
 
@@ -267,8 +336,17 @@ public final class PointInTimeRestore {
         return new Step(change, Outcome.IMPOSSIBLE, "your policies do not allow it");
     }
 
+    private Map<String, String> annotations(BucketId id, String key, ObjectRow row) {
+        return metadata.annotations(id, key, row, null).orElse(List.of()).stream()
+                .collect(
+                        Collectors.toMap(
+                                one -> one.annotation().name(), one -> one.annotation().etag()));
+    }
+
     private FoundVersion findPast(String key) {
-        return metadata.findAsOf(bucket, key, timeMs);
+        return snapshot == null
+                ? metadata.findAsOf(bucket, key, timeMs)
+                : metadata.find(snapshot, key, null);
     }
 
     private Step restore(
@@ -283,6 +361,17 @@ public final class PointInTimeRestore {
         }
         if (dryRun) {
             return new Step(change, Outcome.PLANNED, "");
+        }
+        if (snapshot != null) {
+            return apply(
+                    change,
+                    new RestoreFromSnapshot(
+                            new CommandId(ids.get()),
+                            bucket,
+                            change.key(),
+                            snapshot,
+                            condition instanceof IfEtag(String etag) ? etag : null,
+                            origin));
         }
         return apply(
                 change,
@@ -323,7 +412,7 @@ public final class PointInTimeRestore {
     }
 
     /** Iterates over all pages of a listing. */
-    private Iterator<ListedObject> listAll(Function<ListQuery, ObjectPage> list) {
+    private Iterator<ListedObject> listAll(BucketId id, Function<ListQuery, ObjectPage> list) {
         return new Iterator<>() {
             private Iterator<ListedObject> page = Collections.emptyIterator();
             private @Nullable String startAfter = "";
@@ -333,8 +422,7 @@ public final class PointInTimeRestore {
                 while (!page.hasNext() && startAfter != null) {
                     ObjectPage next =
                             list.apply(
-                                    new ListQuery(
-                                            bucket, prefix, "", startAfter, ListQuery.KEYS_MAX));
+                                    new ListQuery(id, prefix, "", startAfter, ListQuery.KEYS_MAX));
                     page = next.entries().iterator();
                     startAfter = next.truncated() ? next.nextStartAfter() : null;
                 }

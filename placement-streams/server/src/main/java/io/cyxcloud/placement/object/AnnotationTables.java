@@ -99,6 +99,13 @@ final class AnnotationTables {
                 .toList();
     }
 
+    /** Returns all annotations of a version, including inline bytes. */
+    List<AnnotationRow> allWithBytes(BucketId bucket, String key, VersionId version) {
+        return all(bucket, key, version).stream()
+                .map(row -> row.withText(bodies.withBytes(bucket, key, row.text()).version()))
+                .toList();
+    }
+
     /** Returns the text of an existing annotation including inline bytes, or null. */
     @Nullable ObjectRow text(BucketId bucket, String key, VersionId id) {
         AnnotationRow row = rows.find(ANNOTATION, ObjectKeys.annotation(bucket, key, id));

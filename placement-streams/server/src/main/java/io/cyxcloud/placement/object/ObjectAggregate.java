@@ -5,16 +5,15 @@ import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.notification.ObjectNotification;
-import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectEvent;
-import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
-import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
+import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.Rejection;
@@ -28,8 +27,8 @@ import io.cyxcloud.placement.object.core.NotificationDeriver;
 import io.cyxcloud.placement.object.core.ObjectDecider;
 import io.cyxcloud.placement.object.core.ObjectFold;
 import io.cyxcloud.placement.object.core.ObjectState;
+import io.cyxcloud.placement.object.core.ReplicationDecider;
 import io.cyxcloud.placement.object.core.StreamLease;
-import io.cyxcloud.placement.object.core.StreamReferences;
 import io.cyxcloud.placement.runtime.Aggregate;
 import io.cyxcloud.placement.runtime.Change;
 import io.cyxcloud.placement.runtime.EmittedOffsets;
@@ -65,7 +64,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
             PartitionClock clock,
             ObjectState before,
             List<ObjectEvent> events,
-            List<StreamEvent> streamEvents) {}
+            CommandEffects effects) {}
 
     private final FoldContext context;
     private final FoldLimits limits;
@@ -75,6 +74,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private final HistoryTables history;
     private final ErasureTables erasures;
     private final ClockTable clocks;
+    private final CloneCommands clones;
     private final SentReferences references;
     private EmittedOffsets.@Nullable Origin lastNotified;
     private long lastWatermarkMs;
@@ -88,6 +88,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         this.tables = new ObjectTables(context.rows());
         this.history = tables.versions().history();
         this.erasures = new ErasureTables(context.rows());
+        this.clones = new CloneCommands(context.rows(), tables);
         this.clocks = new ClockTable(context.rows(), view.open());
         this.references = new SentReferences(context.rows(), limits.chunkPartitionCount());
         context.schedule(
@@ -118,48 +119,79 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         PartitionClock clock = clocks.current().apply(sent, record.timestampMs());
         // Derived records must not carry a timestamp that log time has not accepted.
         InputRecord at = clock.isJumpUnconfirmed() ? record.withTimestamp(clock.timeMs()) : record;
-        ObjectCommand command =
-                tables.versions().followRelocation(SenderTime.correct(sent, clock.expiryMs()));
-        long leaseMs = clock.leaseMs(command);
-        ObjectState loaded = tables.load(command);
-        Decision<ObjectEvent, ObjectReply> decision =
-                StreamLease.guardRestore(
-                        StreamLease.guard(
-                                ObjectDecider.decide(loaded, command, clock.expiryMs()),
-                                command,
-                                leaseMs),
-                        command,
-                        history.trimmedBeforeMs() - clock.historyMs() + leaseMs);
-        decision =
-                StreamLease.guardCopy(
-                        decision, command, history.copyFenceMs() - clock.row().shiftMs());
-        List<ObjectEvent> events = decision.events();
-        ObjectState before = tables.withRemovedAnnotations(command, loaded, events);
-        List<StreamEvent> streamEvents =
-                StreamReferences.derive(
-                        before,
-                        events,
-                        StreamReferences.needsParts(events) ? tables.allParts(command) : List.of(),
-                        new StreamReferences.CommandPosition(
-                                at.partition(), at.offset(), clock.timeMs()));
-        ObjectState after = ObjectFold.apply(before, events);
-        RequestOrigin origin =
-                sent instanceof ForKey forKey ? forKey.origin() : RequestOrigin.UNKNOWN;
-        Decided decided = new Decided(command, origin, at, clock, before, events, streamEvents);
-        return new Change<>(
-                sent.commandId(),
-                decision.reply(),
-                () -> store(decided, after),
-                () -> outputs(decided));
+        var effects =
+                new CommandEffects(
+                        tables,
+                        at.partition(),
+                        new CommandTimestamp(
+                                clock.historyMs(),
+                                at.offset(),
+                                clock.timeMs(),
+                                record.timestampMs()));
+        return sent instanceof ForKey forKey && clones.mustInherit(forKey)
+                ? new Change<>(
+                        null,
+                        null,
+                        () -> clones.inherit(forKey, effects),
+                        List::of,
+                        () -> decide(sent, at, clock, effects))
+                : decide(sent, at, clock, effects);
     }
 
-    private void store(Decided decided, ObjectState after) {
+    private Change<ObjectReply> decide(
+            ObjectCommand sent, InputRecord at, PartitionClock clock, CommandEffects effects) {
+        ObjectCommand command =
+                sent instanceof RestoreFromSnapshot restore
+                        ? clones.asCommit(restore, clock.expiryMs())
+                        : tables.versions()
+                                .followRelocation(SenderTime.correct(sent, clock.expiryMs()));
+        ObjectState loaded = tables.load(command);
+        Decision<ObjectEvent, ObjectReply> decision =
+                guard(
+                        clones.decide(loaded, command, clock),
+                        sent instanceof RestoreFromSnapshot ? sent : command,
+                        clock);
+        List<ObjectEvent> events = decision.events();
+        ObjectState before = tables.withRemovedAnnotations(command, loaded, events);
+        RequestOrigin origin =
+                sent instanceof ForKey forKey ? forKey.origin() : RequestOrigin.UNKNOWN;
+        Decided decided = new Decided(command, origin, at, clock, before, events, effects);
+        return new Change<>(
+                sent.commandId(), decision.reply(), () -> store(decided), () -> outputs(decided));
+    }
+
+    /** Rejects data whose lease has ended, and imports of a claimed key. */
+    private Decision<ObjectEvent, ObjectReply> guard(
+            Decision<ObjectEvent, ObjectReply> decision,
+            ObjectCommand command,
+            PartitionClock clock) {
+        WriteCondition.Imported imported = ReplicationDecider.importOf(command);
+        if (imported != null
+                && imported.replica() == null
+                && command instanceof ForKey write
+                && tables.isClaimed(write.bucket(), write.key())) {
+            return Decision.reply(
+                    new ObjectRejected(
+                            Rejection.PRECONDITION_FAILED,
+                            "x-cyx-import-after: the key was changed during a read-through migration"));
+        }
+        long leaseMs = clock.leaseMs(command);
+        return StreamLease.guardCopy(
+                StreamLease.guardRestore(
+                        StreamLease.guard(decision, command, leaseMs),
+                        command,
+                        history.trimmedBeforeMs() - clock.historyMs() + leaseMs),
+                command,
+                history.copyFenceMs() - clock.row().shiftMs());
+    }
+
+    private void store(Decided decided) {
         ObjectCommand command = decided.command();
+        CommandEffects effects = decided.effects();
         long historyMs = decided.clock().historyMs();
-        var at = new CommandTimestamp(historyMs, decided.at().offset(), decided.clock().timeMs());
-        tables.store(command, decided.before(), after, at);
-        storeForErasures(decided, at);
-        references.add(decided.streamEvents());
+        clones.apply(command, decided.origin(), decided.before(), decided.events(), effects);
+        storeForErasures(decided, effects.at());
+        references.add(effects.streamEvents());
         // Write the time before the rows that depend on it. Readers use the opposite order.
         clocks.store(decided.clock());
         if (command instanceof TrimHistory trim) {
@@ -176,10 +208,6 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     }
 
     private void storeForErasures(Decided decided, CommandTimestamp at) {
-        if (decided.command() instanceof ForKey command) {
-            DiscardedStreams.store(
-                    history, command, decided.before().row(), decided.streamEvents(), at);
-        }
         for (ObjectEvent event : decided.events()) {
             if (event instanceof ObjectErased erased && !erased.bucket().equals(SystemBucket.ID)) {
                 erasures.add(erased, at);
@@ -192,8 +220,9 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
 
     /** Trims and watermarks come last, so that chunk partitions first see the events they cover. */
     private List<Output> outputs(Decided decided) {
-        List<Output> outputs = new ArrayList<>(streamEvents(decided.streamEvents(), decided.at()));
-        outputs.addAll(EVENTS.events(asLogged(decided), decided.at()));
+        List<Output> outputs =
+                new ArrayList<>(streamEvents(decided.effects().streamEvents(), decided.at()));
+        outputs.addAll(EVENTS.events(decided.effects().events(), decided.at()));
         if (decided.command() instanceof ForKey command) {
             outputs.addAll(notifications(command, decided));
         }
@@ -215,32 +244,6 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     /** Returns whether the command ends the leases of the copies in flight. */
     private static boolean isFence(ObjectCommand command) {
         return command instanceof TrimHistory || command instanceof AdvancePurge;
-    }
-
-    private static List<ObjectEvent> asLogged(Decided decided) {
-        List<ObjectEvent> logged = new ArrayList<>(decided.events().size());
-        for (ObjectEvent event : decided.events()) {
-            logged.add(
-                    event instanceof ObjectEvent.OfKey ofKey
-                            ? withoutInlineBytes(ofKey).withOrigin(decided.origin())
-                            : event);
-        }
-        return logged;
-    }
-
-    /** The log has inline bytes once, in the command that the event names. */
-    private static ObjectEvent.OfKey withoutInlineBytes(ObjectEvent.OfKey event) {
-        if (event instanceof ObjectCommitted e && e.version().body() instanceof Inline inline) {
-            return new ObjectCommitted(
-                    e.commandId(),
-                    e.bucket(),
-                    e.key(),
-                    e.version().withBody(inline.withoutCiphertext()),
-                    e.fromUpload(),
-                    e.sequence(),
-                    e.nullVersion());
-        }
-        return event instanceof AnnotationsChanged changed ? changed.withoutInlineBytes() : event;
     }
 
     private static List<Output> streamEvents(List<StreamEvent> events, InputRecord at) {

@@ -10,6 +10,7 @@ import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.object.core.KeyHistory.FormerPack;
 import io.cyxcloud.placement.store.KeyBuilder;
+import io.cyxcloud.placement.store.StoreKeys;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -25,11 +26,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * 'A'  bucket(16) escaped-key version(16)         count and size of a version's annotations
+ * 'B'  bucket(16)                                 source of a snapshot or fork
+ * 'C'  bucket(16)                                 snapshots and forks of the bucket
+ * 'D'  bucket(16)                                 position of the sweep of a snapshot or fork
  * 'E'  offset(8)                                  erasure that no purge has completed yet
  * 'F'                                             history time of the latest fence for copies
  * 'K'                                             log time's distance from the brokers' clock
  * 'L'  bucket(16)                                 lifecycle configuration
  * 'N'  bucket(16)                                 notification configuration
+ * 'P'  bucket(16)                                 totals of the versions that await replication
+ * 'Q'  bucket(16) escaped-key sequence(8)         time from which a version awaits replication
  * 'S'  bucket(16)                                 stored size of the bucket
  * 'U'  bucket(16) escaped-key version(16)         sequence of a version that an upload created
  * 'W'  bucket(16) escaped-key                     write counter of a key that has uploads
@@ -38,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * 'a'  bucket(16) escaped-key annotation(16)      annotation
  * 'b'  bucket(16) escaped-key version(16)         id of the annotation with a name
  *      name-hash(16)
+ * 'c'  bucket(16) escaped-key                     key changed during a read-through; no value
+ * 'e'  bucket(16) escaped-key sequence(8)         the key's object at the cuts since the previous
+ *                                                 entry and up to this one; no value if it had none
  * 'i'  modified(8) bucket(16) escaped-key         inline ciphertext of an existing version, oldest
  *      [annotation(16)] sequence(8)               first; or of an annotation
  * 'j'  bucket(16) escaped-key version(16)         removed version with an inline or packed body
@@ -50,11 +59,13 @@ import org.jspecify.annotations.Nullable;
  * 'o'  bucket(16) key                             current version, if it is an object; UTF-8, so
  *                                                 scans are in S3 order
  * 'p'  bucket(16) escaped-key upload(16) part(2)  part
+ * 'q'  bucket(16) since(8) sequence(8) key        index of 'Q', oldest first; 1 if it has failed
  * 'r'  bucket(16)                                 bucket rules
  * 's'  bucket(16)                                 bucket fence
  * 'u'  bucket(16) escaped-key upload(16)          upload
  * 'v'  bucket(16) escaped-key ~sequence(8)        noncurrent versions and delete markers, newest
  *                                                 first
+ * 'w'  bucket(16) escaped-key                     key that a fork no longer inherits; no value
  * 'x'  until(8) row-key                           purge index for 'j' to 'm'; no value
  * 'y'                                             history purge cutoff, Unix ms
  * </pre>
@@ -227,11 +238,6 @@ final class ObjectKeys {
         return new KeyBuilder('k').uuid(bucket.value()).escaped(key).key();
     }
 
-    /** Returns the key prefix of the history of all object keys that start with {@code prefix}. */
-    static Bytes historyOfPrefix(BucketId bucket, String prefix) {
-        return withoutTerminator(historyOfKey(bucket, prefix));
-    }
-
     /** Extracts the object key from a history key. */
     static String historyKey(Bytes row) {
         return escapedKey(row, 2 * Long.BYTES);
@@ -397,7 +403,8 @@ final class ObjectKeys {
         return Bytes.wrap(Arrays.copyOf(escaped.get(), escaped.get().length - 2));
     }
 
-    private static String escapedKey(Bytes row, int bytesAfter) {
+    /** Extracts an object key that follows a bucket id. */
+    static String escapedKey(Bytes row, int bytesAfter) {
         byte[] bytes = row.get();
         ByteArrayOutputStream key = new ByteArrayOutputStream(bytes.length);
         for (int i = 1 + UUID_BYTES; i < bytes.length - bytesAfter - 2; i++) {
@@ -426,5 +433,19 @@ final class ObjectKeys {
     /** Returns the key prefix of all rows of a bucket in a table. */
     static Bytes ofBucket(char table, BucketId bucket) {
         return new KeyBuilder(table).uuid(bucket.value()).key();
+    }
+
+    /** Returns the key, or key prefix, of an object key's rows in a table. */
+    static Bytes ofKey(char table, BucketId bucket, String key) {
+        return new KeyBuilder(table).uuid(bucket.value()).escaped(key).key();
+    }
+
+    /** Returns the key prefix of the rows of all object keys that start with {@code prefix}. */
+    static Bytes ofPrefix(char table, BucketId bucket, String prefix) {
+        return withoutTerminator(ofKey(table, bucket, prefix));
+    }
+
+    static Bytes retained(BucketId bucket, String key, long sequence) {
+        return new KeyBuilder('e').uuid(bucket.value()).escaped(key).number(sequence).key();
     }
 }

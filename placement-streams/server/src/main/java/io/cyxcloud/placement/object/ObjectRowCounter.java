@@ -10,7 +10,7 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts object rows per bucket, except the system bucket. Key order delivers the rows grouped by
+ * Counts object rows per bucket, except the hidden buckets. Key order delivers the rows grouped by
  * bucket.
  */
 final class ObjectRowCounter implements CachedRowCounter.Tally<List<ObjectCount>> {
@@ -30,7 +30,7 @@ final class ObjectRowCounter implements CachedRowCounter.Tally<List<ObjectCount>
     @Override
     public void add(Bytes key, byte[] row) {
         BucketId rowBucket = ObjectKeys.bucketOf(key);
-        if (rowBucket.equals(SystemBucket.ID)) {
+        if (rowBucket.equals(SystemBucket.ID) || rowBucket.isRetained()) {
             return;
         }
         if (!rowBucket.equals(bucket)) {

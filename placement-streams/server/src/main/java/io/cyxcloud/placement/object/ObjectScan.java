@@ -34,12 +34,12 @@ public final class ObjectScan {
      * @param included whether the row belongs in the listing
      * @param seek the key at which to continue, or null for the next row
      */
-    private record RowVerdict(boolean included, @Nullable Bytes seek) {
+    record RowVerdict(boolean included, @Nullable Bytes seek) {
         static final RowVerdict INCLUDE = new RowVerdict(true, null);
         static final RowVerdict SKIP = new RowVerdict(false, null);
     }
 
-    private interface RowFilter {
+    interface RowFilter {
         RowVerdict of(Bytes rowKey, byte[] row);
     }
 
@@ -89,6 +89,15 @@ public final class ObjectScan {
     }
 
     private Listing<ListedObject> current(ListQuery query, RowFilter filter, int rowsMax) {
+        return current(query, filter, rowsMax, ObjectScan::listedObject);
+    }
+
+    /** Lists the current rows that pass a filter. */
+    <T> Listing<T> current(
+            ListQuery query,
+            RowFilter filter,
+            int rowsMax,
+            BiFunction<String, byte[], Item<T>> itemOf) {
         BucketId bucket = query.bucket();
         Bytes from = ObjectKeys.object(bucket, query.prefix());
         Bytes end = StoreKeys.after(from);
@@ -96,11 +105,11 @@ public final class ObjectScan {
             Bytes start = ObjectKeys.object(bucket, query.startAfter());
             from = max(from, isPrefix(query) ? StoreKeys.after(start) : StoreKeys.next(start));
         }
-        return new RangeScan<ListedObject>(
+        return new RangeScan<T>(
                         query::commonPrefix,
                         prefix -> StoreKeys.after(ObjectKeys.object(bucket, prefix)),
                         ObjectKeys::objectKey,
-                        ObjectScan::listedObject,
+                        itemOf,
                         query.keysMax(),
                         filter,
                         rowsMax)
@@ -112,18 +121,6 @@ public final class ObjectScan {
      */
     private Listing<ListedObject> past(ListQuery query, long timeMs) {
         BucketId bucket = query.bucket();
-        Bytes from = ObjectKeys.historyOfPrefix(bucket, query.prefix());
-        Bytes end = StoreKeys.after(from);
-        if (!query.startAfter().isEmpty()) {
-            String start = query.startAfter();
-            from =
-                    max(
-                            from,
-                            StoreKeys.after(
-                                    isPrefix(query)
-                                            ? ObjectKeys.historyOfPrefix(bucket, start)
-                                            : ObjectKeys.historyOfKey(bucket, start)));
-        }
         RowFilter supersededAfterTime =
                 (rowKey, row) -> {
                     String key = ObjectKeys.historyKey(rowKey);
@@ -134,13 +131,46 @@ public final class ObjectScan {
                     return new RowVerdict(
                             included, StoreKeys.after(ObjectKeys.historyOfKey(bucket, key)));
                 };
-        return new RangeScan<ListedObject>(
+        return escaped('k', 2 * Long.BYTES, query, supersededAfterTime, ObjectScan::listedObject);
+    }
+
+    /** Lists the claimed keys, as objects without attributes. */
+    Listing<ListedObject> claims(ListQuery query) {
+        return escaped(
+                'c',
+                0,
+                query,
+                INCLUDE_ALL,
+                (key, _) -> new Item<>(key, null, new ListedObject(key, 0, "", 0, "")));
+    }
+
+    /** Lists a table whose row keys are a bucket id, an escaped object key and a suffix. */
+    <T> Listing<T> escaped(
+            char table,
+            int suffixBytes,
+            ListQuery query,
+            RowFilter filter,
+            BiFunction<String, byte[], Item<T>> itemOf) {
+        BucketId bucket = query.bucket();
+        Bytes from = ObjectKeys.ofPrefix(table, bucket, query.prefix());
+        Bytes end = StoreKeys.after(from);
+        if (!query.startAfter().isEmpty()) {
+            String start = query.startAfter();
+            from =
+                    max(
+                            from,
+                            StoreKeys.after(
+                                    isPrefix(query)
+                                            ? ObjectKeys.ofPrefix(table, bucket, start)
+                                            : ObjectKeys.ofKey(table, bucket, start)));
+        }
+        return new RangeScan<T>(
                         query::commonPrefix,
-                        prefix -> StoreKeys.after(ObjectKeys.historyOfPrefix(bucket, prefix)),
-                        ObjectKeys::historyKey,
-                        ObjectScan::listedObject,
+                        prefix -> StoreKeys.after(ObjectKeys.ofPrefix(table, bucket, prefix)),
+                        row -> ObjectKeys.escapedKey(row, suffixBytes),
+                        itemOf,
                         query.keysMax(),
-                        supersededAfterTime,
+                        filter,
                         rowsAsOfMax)
                 .run(from, end);
     }
@@ -219,7 +249,10 @@ public final class ObjectScan {
     }
 
     private static Item<ListedObject> listedObject(String key, byte[] row) {
-        ObjectRow object = VersionTables.OBJECT.decode(row);
+        return listed(key, VersionTables.OBJECT.decode(row));
+    }
+
+    static Item<ListedObject> listed(String key, ObjectRow object) {
         ObjectVersion version = object.version();
         return new Item<>(
                 key,
@@ -323,7 +356,10 @@ public final class ObjectScan {
         }
 
         private boolean visit(Bytes rowKey, byte[] row) {
-            if (rowsSeen >= rowsMax && last != null && !hasSameObjectKey(last, rowKey)) {
+            if (rowsSeen >= rowsMax
+                    && last != null
+                    && !hasSameObjectKey(last, rowKey)
+                    && canResumeAfter(last)) {
                 truncated = true;
                 scannedUpTo = lastCommonPrefix != null ? lastCommonPrefix : keyOf.apply(last);
                 seek = null;
@@ -352,6 +388,12 @@ public final class ObjectScan {
             lastCommonPrefix = prefix;
             seek = afterPrefix.apply(prefix);
             return false;
+        }
+
+        /** A skipped key such as {@code dir/} would look like a common prefix that was listed. */
+        private boolean canResumeAfter(Bytes rowKey) {
+            String key = keyOf.apply(rowKey);
+            return lastCommonPrefix != null || !key.equals(commonPrefix.apply(key));
         }
 
         private boolean hasSameObjectKey(Bytes rowKey, Bytes other) {

@@ -8,6 +8,7 @@ import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AbortUpload;
 import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
+import io.cyxcloud.events.object.ObjectCommand.ClaimKey;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
@@ -15,9 +16,11 @@ import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
 import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
 import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
 import io.cyxcloud.events.object.ObjectCommand.ForBucket;
+import io.cyxcloud.events.object.ObjectCommand.ForClone;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectCommand.UnfenceBucket;
@@ -56,7 +59,7 @@ public final class ObjectTables {
     static final AvroCodec<UploadRow> UPLOAD = AvroCodec.strict(UploadRow.class);
     static final AvroCodec<UploadPart> PART = AvroCodec.strict(UploadPart.class);
     private static final AvroCodec<FenceRow> FENCE = AvroCodec.strict(FenceRow.class);
-    private static final AvroCodec<RulesRow> RULES = AvroCodec.strict(RulesRow.class);
+    static final AvroCodec<RulesRow> RULES = AvroCodec.strict(RulesRow.class);
     private static final AvroCodec<Lifecycle> LIFECYCLE = AvroCodec.strict(Lifecycle.class);
     private static final AvroCodec<BucketNotifications> NOTIFICATIONS =
             AvroCodec.strict(BucketNotifications.class);
@@ -64,12 +67,14 @@ public final class ObjectTables {
     private final Rows rows;
     private final VersionTables versions;
     private final StoredSizes sizes;
+    private final CloneTables clones;
     private final UploadIndexes uploadIndexes;
 
     public ObjectTables(Rows rows) {
         this.rows = rows;
         this.versions = new VersionTables(rows);
         this.sizes = new StoredSizes(rows);
+        this.clones = new CloneTables(rows);
         this.uploadIndexes = new UploadIndexes(rows);
     }
 
@@ -77,6 +82,8 @@ public final class ObjectTables {
     public ObjectState load(ObjectCommand command) {
         return switch (command) {
             case CommitObject commit -> state(commit, null, List.of());
+            case ClaimKey claim -> state(claim, null, List.of());
+            case RestoreFromSnapshot restore -> state(restore, null, List.of());
             case ForVersion forVersion -> {
                 ObjectState state = state(forVersion, null, List.of());
                 yield state.withAnnotations(versions.annotations().load(forVersion, state));
@@ -93,7 +100,8 @@ public final class ObjectTables {
             case FenceBucket seal -> state(seal, isEmpty(seal.bucket()));
             case UnfenceBucket unseal -> state(unseal, false);
             case ApplyBucketRules apply -> state(apply, false);
-            case IdleTick _, TrimHistory _, AdvancePurge _, ConfirmTime _ -> ObjectState.EMPTY;
+            case ForClone _, IdleTick _, TrimHistory _, AdvancePurge _, ConfirmTime _ ->
+                    ObjectState.EMPTY;
         };
     }
 
@@ -141,7 +149,10 @@ public final class ObjectTables {
         if (!(command instanceof ForKey forKey)) {
             return;
         }
-        sizes.add(forKey.bucket(), sizeDelta(command, before, after));
+        sizes.add(
+                forKey.bucket(),
+                sizeDelta(command, before, after),
+                StoredSizes.ofObject(after.row()).minus(StoredSizes.ofObject(before.row())));
         versions.store(forKey, before, after, at);
         Optional<UploadId> upload =
                 Optional.ofNullable(before.upload())
@@ -149,6 +160,10 @@ public final class ObjectTables {
                         .map(UploadRow::upload);
         upload.ifPresent(id -> storeUpload(forKey, id, before, after));
         uploadIndexes.store(forKey, before, after);
+        if (after.rules().isVersioned()) {
+            new ReplicationQueue(rows)
+                    .store(forKey, before, after, Math.min(at.logMs(), at.brokerMs()));
+        }
     }
 
     private StoredSize sizeDelta(ObjectCommand command, ObjectState before, ObjectState after) {
@@ -177,6 +192,9 @@ public final class ObjectTables {
             case AbortUpload abort -> parts(abort, abort.upload());
             case ExpireUpload expire -> parts(expire, expire.upload());
             case CommitObject _,
+                    ClaimKey _,
+                    RestoreFromSnapshot _,
+                    ForClone _,
                     ForVersion _,
                     StartUpload _,
                     CommitPart _,
@@ -200,6 +218,22 @@ public final class ObjectTables {
                         ObjectKeys.part(bucket, command.key(), upload, UploadPart.NUMBER_MAX)),
                 (_, row) -> parts.add(PART.decode(row)));
         return parts;
+    }
+
+    CloneTables clones() {
+        return clones;
+    }
+
+    StoredSizes sizes() {
+        return sizes;
+    }
+
+    void claim(BucketId bucket, String key) {
+        rows.mark(ObjectKeys.ofKey('c', bucket, key));
+    }
+
+    boolean isClaimed(BucketId bucket, String key) {
+        return rows.findBytes(ObjectKeys.ofKey('c', bucket, key)) != null;
     }
 
     public VersionTables versions() {
@@ -301,7 +335,9 @@ public final class ObjectTables {
     }
 
     private boolean isEmpty(BucketId bucket) {
-        return rows.isEmpty(ObjectKeys.ofBucket('o', bucket))
+        return sizes.current(bucket).objectCount() == 0
+                && !clones.hasSnapshots(bucket)
+                && rows.isEmpty(ObjectKeys.ofBucket('o', bucket))
                 && rows.isEmpty(ObjectKeys.ofBucket('v', bucket))
                 && rows.isEmpty(ObjectKeys.ofBucket('u', bucket));
     }

@@ -9,14 +9,20 @@ import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.query.ListedUpload;
 import io.cyxcloud.events.query.ListedVersion;
 import io.cyxcloud.events.query.MetadataQuery.FindAnnotations;
+import io.cyxcloud.events.query.MetadataQuery.FindCloneSpace;
+import io.cyxcloud.events.query.MetadataQuery.FindClones;
 import io.cyxcloud.events.query.MetadataQuery.FindDueTransitions;
 import io.cyxcloud.events.query.MetadataQuery.FindErasures;
 import io.cyxcloud.events.query.MetadataQuery.FindInlineVersions;
 import io.cyxcloud.events.query.MetadataQuery.FindKeyUses;
+import io.cyxcloud.events.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.events.query.MetadataResponse.AnnotationsResponse;
+import io.cyxcloud.events.query.MetadataResponse.CloneSpaceResponse;
+import io.cyxcloud.events.query.MetadataResponse.ClonesResponse;
 import io.cyxcloud.events.query.MetadataResponse.ErasuresResponse;
 import io.cyxcloud.events.query.MetadataResponse.KeyUsesResponse;
 import io.cyxcloud.events.query.MetadataResponse.StoredVersionsResponse;
+import io.cyxcloud.events.query.MetadataResponse.UnreplicatedResponse;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.ObjectCount;
 import io.cyxcloud.events.query.ObjectReply;
@@ -25,6 +31,7 @@ import io.cyxcloud.events.query.PartPage;
 import io.cyxcloud.events.query.StoredSize;
 import io.cyxcloud.events.query.UploadsQuery;
 import io.cyxcloud.events.query.VersionsQuery;
+import io.cyxcloud.events.state.CloneBaseRow;
 import io.cyxcloud.events.state.FenceRow;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.VersionRow;
@@ -56,6 +63,7 @@ public final class ObjectView implements PartitionView {
     private final long horizonMs;
     private final ObjectTables tables;
     private final ObjectScan scan;
+    private final CloneScan inherited;
     private final PartitionDigester digests;
     private final CachedRowCounter<List<ObjectCount>> counts;
 
@@ -65,6 +73,7 @@ public final class ObjectView implements PartitionView {
         this.horizonMs = horizonMs;
         this.tables = new ObjectTables(rows);
         this.scan = new ObjectScan(rows, rowsAsOfMax);
+        this.inherited = new CloneScan(rows, Math.min(rowsAsOfMax, CloneScan.ROWS_MAX));
         this.digests = new PartitionDigester(MetadataTable.OBJECTS, open, rows);
         this.counts = new CachedRowCounter<>(open, rows, 'o', ObjectRowCounter::new);
     }
@@ -90,6 +99,11 @@ public final class ObjectView implements PartitionView {
      * the query arrived.
      */
     public @Nullable DeletionId fencedBy(BucketId bucket) {
+        if (bucket.isSnapshot()) {
+            return open.read(() -> tables.clones().base(bucket)) == null
+                    ? new DeletionId(bucket.value())
+                    : null;
+        }
         FenceRow fence = open.read(() -> tables.fence(bucket));
         return fence == null ? null : fence.deletion();
     }
@@ -100,7 +114,7 @@ public final class ObjectView implements PartitionView {
      */
     public @Nullable VersionRow version(
             BucketId bucket, String key, @Nullable VersionName version) {
-        return open.readAtomically(() -> tables.versions().find(bucket, key, version));
+        return open.readAtomically(() -> find(bucket, key, version));
     }
 
     /**
@@ -113,7 +127,7 @@ public final class ObjectView implements PartitionView {
     /** Like {@link #version}, with a lease that starts at a log time at which it existed. */
     public Lookup lookUp(BucketId bucket, String key, @Nullable VersionName version) {
         return open.readAtomically(() -> {
-            VersionRow found = tables.versions().find(bucket, key, version);
+            VersionRow found = find(bucket, key, version);
             return new Lookup(
                     found,
                     found instanceof ObjectRow row && row.version().body() instanceof Streamed
@@ -127,6 +141,20 @@ public final class ObjectView implements PartitionView {
         DeletionId fence = fencedBy(find.bucket());
         return open.readAtomically(() -> {
             VersionTables versions = tables.versions();
+            CloneTables.Located shared = tables.clones().inherited(find.bucket(), find.key());
+            if (shared != null && shared.row().hasName(find.version())) {
+                return new AnnotationsResponse(
+                        true,
+                        versions.annotations()
+                                .find(
+                                        new FindAnnotations(
+                                                find.partition(),
+                                                shared.bucket(),
+                                                find.key(),
+                                                shared.stored(),
+                                                find.name())),
+                        fence);
+            }
             return new AnnotationsResponse(
                     versions.find(find.bucket(), find.key(), find.version()) != null,
                     versions.annotations().find(find),
@@ -164,8 +192,13 @@ public final class ObjectView implements PartitionView {
 
     /** Returns the object that was current at a log time in Unix ms, including inline bytes. */
     public @Nullable ObjectRow objectAsOf(BucketId bucket, String key, long timeMs) {
-        return open.readAtomically(() ->
-                tables.versions().findAsOf(bucket, key, ClockTable.read(rows).historyMs(timeMs)));
+        return open.readAtomically(() -> {
+            long historyMs = ClockTable.read(rows).historyMs(timeMs);
+            CloneTables.Located shared = tables.clones().inherited(bucket, key);
+            return shared != null && shared.row().sinceMs() <= historyMs
+                    ? shared.row()
+                    : tables.versions().findAsOf(bucket, key, historyMs);
+        });
     }
 
     /**
@@ -200,7 +233,11 @@ public final class ObjectView implements PartitionView {
      */
     public Listing<ListedObject> objectsAsOf(ListQuery query, long timeMs) {
         long historyMs = clock().historyMs(timeMs);
-        return open.read(() -> scan.objectsAsOf(query, historyMs));
+        CloneBaseRow base = open.read(() -> tables.clones().base(query.bucket()));
+        return base == null || base.sinceMs() > historyMs
+                ? open.read(() -> scan.objectsAsOf(query, historyMs))
+                : open.readAtomically(
+                        () -> inherited.objects(query, scan.objectsAsOf(query, historyMs)));
     }
 
     /** Returns the total stored size of the given buckets in this partition. */
@@ -251,14 +288,68 @@ public final class ObjectView implements PartitionView {
     }
 
     public Listing<ListedObject> objects(ListQuery query) {
-        return open.read(() -> scan.objects(query));
+        return open.read(() -> isClone(query.bucket()))
+                ? open.readAtomically(() -> inherited.objects(query, scan.objects(query)))
+                : open.read(() -> scan.objects(query));
     }
 
     public Listing<ListedVersion> versions(VersionsQuery query) {
-        return open.readAtomically(() -> scan.versions(query));
+        return open.readAtomically(
+                () -> isClone(query.bucket()) ? inherited.versions(query) : scan.versions(query));
     }
 
     public Listing<ListedUpload> uploads(UploadsQuery query) {
         return open.read(() -> scan.uploads(query));
+    }
+
+    /**
+     * Returns the log time of an erasure of the key after a snapshot was taken, in Unix ms, or 0.
+     */
+    public long erasedSinceSnapshotMs(BucketId snapshot, String key) {
+        CloneBaseRow base =
+                snapshot.isSnapshot() ? open.read(() -> tables.clones().base(snapshot)) : null;
+        long erasedMs = base == null ? 0 : erasedMs(base.source(), key);
+        return base != null && erasedMs >= base.sinceMs() ? erasedMs : 0;
+    }
+
+    /** Returns the {@link #latestTags} of a snapshot's object; none for any other bucket. */
+    public List<Map<String, String>> tagsSinceSnapshot(BucketId snapshot, String key) {
+        return !snapshot.isSnapshot()
+                ? List.of()
+                : open.readAtomically(() -> {
+                    CloneBaseRow base = tables.clones().base(snapshot);
+                    CloneTables.Located past =
+                            base == null ? null : tables.clones().atCut(base, key);
+                    return base == null || past == null
+                            ? List.of()
+                            : tables.versions()
+                                    .latestTags(base.source(), key, past.row(), base.sinceMs());
+                });
+    }
+
+    public Listing<ListedObject> claims(ListQuery query) {
+        return open.read(() -> scan.claims(query));
+    }
+
+    public UnreplicatedResponse unreplicated(FindUnreplicated find) {
+        return open.readAtomically(() -> new ReplicationQueue(rows).page(find));
+    }
+
+    public ClonesResponse clones(FindClones find) {
+        return open.readAtomically(() -> new CloneReports(rows, tables).clones(find));
+    }
+
+    public CloneSpaceResponse cloneSpace(FindCloneSpace find) {
+        return open.read(() -> new CloneReports(rows, tables).space(find));
+    }
+
+    private boolean isClone(BucketId bucket) {
+        return tables.clones().base(bucket) != null;
+    }
+
+    private @Nullable VersionRow find(BucketId bucket, String key, @Nullable VersionName name) {
+        VersionRow own = tables.versions().find(bucket, key, name);
+        CloneTables.Located shared = own == null ? tables.clones().inherited(bucket, key) : null;
+        return shared != null && (name == null || shared.row().hasName(name)) ? shared.row() : own;
     }
 }

@@ -1,13 +1,15 @@
 package io.cyxcloud.placement.object;
 
-import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.query.StoredSize;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.store.Rows;
+import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maintains each bucket's stored size in one partition. The size is derivable from the version and
@@ -15,7 +17,7 @@ import java.util.Collection;
  * row has no data in this partition.
  */
 final class StoredSizes {
-    private static final AvroCodec<StoredSize> SIZE = AvroCodec.strict(StoredSize.class);
+    private static final int SIZE_BYTES = 2 * Long.BYTES;
 
     private final Rows rows;
 
@@ -23,16 +25,40 @@ final class StoredSizes {
         this.rows = rows;
     }
 
+    /** Returns the size that counts against quotas. */
     StoredSize of(BucketId bucket) {
-        StoredSize known = rows.find(SIZE, ObjectKeys.storedSize(bucket));
-        return known == null ? StoredSize.NONE : known;
+        return read(row(bucket));
     }
 
-    /** Adds a delta to a bucket's size. Call it before the rows change. */
-    void add(BucketId bucket, StoredSize change) {
-        if (!change.equals(StoredSize.NONE)) {
-            rows.put(SIZE, ObjectKeys.storedSize(bucket), of(bucket).plus(change));
+    /** Returns the size of the current objects, which a clone starts with. */
+    StoredSize current(BucketId bucket) {
+        return read(row(bucket).position(SIZE_BYTES));
+    }
+
+    /** Adds deltas to a bucket's two sizes. Call it before the rows change. */
+    void add(BucketId bucket, StoredSize change, StoredSize ofCurrent) {
+        if (change.equals(StoredSize.NONE) && ofCurrent.equals(StoredSize.NONE)) {
+            return;
         }
+        ByteBuffer known = row(bucket);
+        ByteBuffer next = ByteBuffer.allocate(2 * SIZE_BYTES);
+        for (StoredSize size : List.of(read(known).plus(change), read(known).plus(ofCurrent))) {
+            next.putLong(size.objectCount()).putLong(size.sizeBytes());
+        }
+        rows.putBytes(ObjectKeys.storedSize(bucket), next.array());
+    }
+
+    private ByteBuffer row(BucketId bucket) {
+        byte[] row = rows.findBytes(ObjectKeys.storedSize(bucket));
+        return ByteBuffer.wrap(row == null ? new byte[2 * SIZE_BYTES] : row);
+    }
+
+    private static StoredSize read(ByteBuffer row) {
+        return new StoredSize(row.getLong(), row.getLong());
+    }
+
+    static StoredSize ofObject(@Nullable ObjectRow row) {
+        return row == null ? StoredSize.NONE : new StoredSize(1, row.version().sizeBytes());
     }
 
     static StoredSize ofVersions(Collection<? extends VersionRow> versions) {

@@ -1,13 +1,17 @@
 package io.cyxcloud.placement.object;
 
 import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.utils.Bytes;
 
@@ -72,6 +76,55 @@ public final class StoredVersions {
                         sink.accept(ObjectKeys.bucketOf(at), ObjectKeys.objectKey(at), row);
                     }
                 });
+    }
+
+    /**
+     * Passes the existing versions whose labels may name another bucket of their family to the
+     * sink: the objects that forks inherit, and the packed versions of forks and their sources.
+     */
+    public void forEachShared(Set<BucketId> buckets, VersionSink sink) {
+        CloneTables clones = new CloneTables(rows);
+        for (BucketId bucket : buckets) {
+            if (clones.base(bucket) == null && clones.of(bucket).lastSequence() == 0) {
+                continue;
+            }
+            BiConsumer<String, VersionRow> packed =
+                    (key, version) -> {
+                        if (version instanceof ObjectRow row
+                                && row.version().body() instanceof ObjectBody.Packed) {
+                            sink.accept(bucket, key, row);
+                        }
+                    };
+            scan(
+                    ObjectKeys.ofBucket('v', bucket),
+                    (at, row) ->
+                            packed.accept(
+                                    ObjectKeys.versionKey(at), VersionTables.VERSION.decode(row)));
+            scan(
+                    ObjectKeys.ofBucket('o', bucket),
+                    (at, row) ->
+                            packed.accept(
+                                    ObjectKeys.objectKey(at), VersionTables.OBJECT.decode(row)));
+            Listing<ObjectRow> page = new Listing<>(List.of(), true);
+            while (page.truncated()) {
+                page =
+                        new CloneScan(rows, CloneScan.ROWS_MAX)
+                                .inherited(
+                                        new ListQuery(
+                                                bucket,
+                                                "",
+                                                "",
+                                                page.continuationKey(),
+                                                ListQuery.KEYS_MAX));
+                page.items()
+                        .forEach(item ->
+                                sink.accept(
+                                        bucket,
+                                        item.key(),
+                                        Objects.requireNonNull(clones.inherited(bucket, item.key()))
+                                                .row()));
+            }
+        }
     }
 
     private static boolean isCopy(ObjectRow row) {

@@ -64,6 +64,9 @@ final class UploadIndexes {
             if (version.wasUploadedInParts()) {
                 sequences.put(version.id(), version.sequence());
             }
+            if (version.name() instanceof ExactVersion name && name.isOfUpload()) {
+                sequences.put(name.id(), version.sequence()); // It differs for a replica.
+            }
         }
         return sequences;
     }

@@ -92,7 +92,7 @@ final class VersionScan {
         };
     }
 
-    private static ListedVersion listed(String key, VersionRow row, boolean latest) {
+    static ListedVersion listed(String key, VersionRow row, boolean latest) {
         return switch (row) {
             case ObjectRow object -> {
                 ObjectVersion version = object.version();
@@ -109,7 +109,8 @@ final class VersionScan {
                         version.storageClass(),
                         ObjectScan.owner(version.acl()),
                         ListedChecksum.of(version),
-                        row.wasUploadedInParts());
+                        row.wasUploadedInParts(),
+                        row.replication());
             }
             case MarkerRow marker ->
                     new ListedVersion(
@@ -125,7 +126,8 @@ final class VersionScan {
                             "",
                             null,
                             null,
-                            false);
+                            false,
+                            row.replication());
         };
     }
 }

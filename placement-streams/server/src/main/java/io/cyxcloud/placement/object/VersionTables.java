@@ -13,8 +13,10 @@ import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
+import io.cyxcloud.events.object.ObjectCommand.RecordReplication;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.ReplicaOrigin;
 import io.cyxcloud.events.query.StoredVersion;
 import io.cyxcloud.events.state.MarkerRow;
 import io.cyxcloud.events.state.ObjectRow;
@@ -28,6 +30,7 @@ import io.cyxcloud.events.value.VersionName.NullVersion;
 import io.cyxcloud.placement.object.core.ErasureDecider;
 import io.cyxcloud.placement.object.core.KeyHistory;
 import io.cyxcloud.placement.object.core.ObjectState;
+import io.cyxcloud.placement.object.core.ReplicationDecider;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.ByteBuffer;
@@ -87,6 +90,14 @@ public final class VersionTables {
         return rows.find(VERSION, ObjectKeys.version(bucket, key, sequence));
     }
 
+    /** Returns whether a version exists at a position. */
+    boolean exists(BucketId bucket, String key, ExactVersion position) {
+        return Stream.concat(
+                        Stream.ofNullable(current(bucket, key)),
+                        Stream.ofNullable(noncurrent(bucket, key, position.sequence())))
+                .anyMatch(row -> row.hasName(position));
+    }
+
     /** Loads the noncurrent versions that the command can affect; see {@link ObjectState}. */
     SortedMap<Long, VersionRow> noncurrentFor(ForKey command, @Nullable ObjectRow current) {
         BucketId bucket = command.bucket();
@@ -96,6 +107,11 @@ public final class VersionTables {
         }
         VersionName named = command instanceof ForVersion forVersion ? forVersion.version() : null;
         List<VersionRow> found = new ArrayList<>();
+        ReplicaOrigin origin = ReplicationDecider.originOf(command);
+        if (origin != null) {
+            named = origin.name();
+            Optional.ofNullable(noncurrent(bucket, key, origin.sequence())).ifPresent(found::add);
+        }
         nullSequence(bucket, key).map(at -> noncurrent(bucket, key, at)).ifPresent(found::add);
         if (named instanceof ExactVersion exact) {
             Optional.ofNullable(noncurrent(bucket, key, sequence(bucket, key, exact)))
@@ -331,7 +347,9 @@ public final class VersionTables {
             // A relocated or rewrapped row keeps its time, so as-of reads and listings see no
             // change.
             boolean isInvisible =
-                    command instanceof RelocateData || BodyTables.changesOnlyKeys(command);
+                    command instanceof RelocateData
+                            || command instanceof RecordReplication
+                            || BodyTables.changesOnlyKeys(command);
             if (before.row() != null && !isInvisible && !erased.contains(before.row().id())) {
                 history.archive(bucket, key, before.row(), at);
             }

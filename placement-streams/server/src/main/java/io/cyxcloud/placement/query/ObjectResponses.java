@@ -18,11 +18,13 @@ import io.cyxcloud.events.query.MetadataResponse.UploadPageResponse;
 import io.cyxcloud.events.query.MetadataResponse.VersionPageResponse;
 import io.cyxcloud.events.state.MarkerRow;
 import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.placement.listing.core.ListingPages;
 import io.cyxcloud.placement.object.ObjectView;
 import io.cyxcloud.placement.runtime.PartitionHistory;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the responses to reads of an object partition. The caller has already waited for the fold.
@@ -47,9 +49,20 @@ final class ObjectResponses {
                             find.version() == null
                                     ? view.expiry(find.bucket(), find.key(), row)
                                     : null,
+                            0,
+                            view.tagsSinceSnapshot(find.bucket(), find.key()),
                             found.copyLease());
             case MarkerRow marker -> new ObjectResponse(null, fence, marker, versioned, null, null);
-            case null -> new ObjectResponse(null, fence, null, versioned, null, null);
+            case null ->
+                    new ObjectResponse(
+                            null,
+                            recheck(view, find.bucket(), fence),
+                            null,
+                            versioned,
+                            null,
+                            view.erasedSinceSnapshotMs(find.bucket(), find.key()),
+                            List.of(),
+                            null);
         };
     }
 
@@ -113,16 +126,25 @@ final class ObjectResponses {
     static MetadataResponse versions(ObjectView view, ListVersions list) {
         DeletionId fence = view.fencedBy(list.query().bucket());
         return new VersionPageResponse(
-                ListingPages.versionPage(view.versions(list.query())), fence);
+                ListingPages.versionPage(view.versions(list.query())),
+                recheck(view, list.query().bucket(), fence));
     }
 
     static MetadataResponse objects(ObjectView view, ListObjects list) {
         DeletionId fence = view.fencedBy(list.query().bucket());
-        return new ObjectPageResponse(ListingPages.page(view.objects(list.query())), fence);
+        return new ObjectPageResponse(
+                ListingPages.page(view.objects(list.query())),
+                recheck(view, list.query().bucket(), fence));
     }
 
     static MetadataResponse uploads(ObjectView view, ListUploads list) {
         DeletionId fence = view.fencedBy(list.query().bucket());
         return new UploadPageResponse(ListingPages.uploadPage(view.uploads(list.query())), fence);
+    }
+
+    /** A snapshot that is dropped during a read looks empty, so its fence is read afterwards. */
+    private static @Nullable DeletionId recheck(
+            ObjectView view, BucketId bucket, @Nullable DeletionId fence) {
+        return bucket.isSnapshot() ? view.fencedBy(bucket) : fence;
     }
 }

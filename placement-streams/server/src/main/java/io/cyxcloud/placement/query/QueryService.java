@@ -11,6 +11,8 @@ import io.cyxcloud.events.query.MetadataQuery.FindBucketOutcome;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataQuery.FindChunkCounts;
 import io.cyxcloud.events.query.MetadataQuery.FindChunks;
+import io.cyxcloud.events.query.MetadataQuery.FindCloneSpace;
+import io.cyxcloud.events.query.MetadataQuery.FindClones;
 import io.cyxcloud.events.query.MetadataQuery.FindCodedStreams;
 import io.cyxcloud.events.query.MetadataQuery.FindDigest;
 import io.cyxcloud.events.query.MetadataQuery.FindDueTransitions;
@@ -35,7 +37,9 @@ import io.cyxcloud.events.query.MetadataQuery.FindRemnants;
 import io.cyxcloud.events.query.MetadataQuery.FindSetting;
 import io.cyxcloud.events.query.MetadataQuery.FindSharedErasures;
 import io.cyxcloud.events.query.MetadataQuery.FindStoredSize;
+import io.cyxcloud.events.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.events.query.MetadataQuery.FindUsers;
+import io.cyxcloud.events.query.MetadataQuery.ListClaims;
 import io.cyxcloud.events.query.MetadataQuery.ListObjects;
 import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.events.query.MetadataQuery.ListUploads;
@@ -54,6 +58,7 @@ import io.cyxcloud.events.query.MetadataResponse.IdentityOutcomeResponse;
 import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
 import io.cyxcloud.events.query.MetadataResponse.ObjectCountsResponse;
 import io.cyxcloud.events.query.MetadataResponse.ObjectOutcomeResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectPageResponse;
 import io.cyxcloud.events.query.MetadataResponse.OutcomeUnknownResponse;
 import io.cyxcloud.events.query.MetadataResponse.OwnersResponse;
 import io.cyxcloud.events.query.MetadataResponse.SettingResponse;
@@ -71,6 +76,7 @@ import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.bucket.BucketView;
 import io.cyxcloud.placement.chunk.ChunkView;
 import io.cyxcloud.placement.identity.IdentityView;
+import io.cyxcloud.placement.listing.core.ListingPages;
 import io.cyxcloud.placement.object.ObjectView;
 import io.cyxcloud.placement.query.ReadBarrier.WaitPolicy;
 import io.cyxcloud.placement.runtime.NotServedException;
@@ -184,6 +190,10 @@ public final class QueryService implements MetadataRoute {
                         FindHistory _,
                         FindStoredSize _,
                         FindAnnotations _,
+                        FindClones _,
+                        FindCloneSpace _,
+                        ListClaims _,
+                        FindUnreplicated _,
                         FindParts _,
                         FindKeyUses _,
                         FindHeldShards _,
@@ -350,6 +360,11 @@ public final class QueryService implements MetadataRoute {
             case FindErasures find -> view.erasures(find);
             case FindHistory _ -> ObjectResponses.history(view);
             case FindAnnotations find -> view.annotations(find);
+            case FindClones find -> view.clones(find);
+            case FindUnreplicated find -> view.unreplicated(find);
+            case FindCloneSpace find -> view.cloneSpace(find);
+            case ListClaims list ->
+                    new ObjectPageResponse(ListingPages.page(view.claims(list.query())), null);
             case FindStoredSize find -> new StoredSizeResponse(view.size(find.buckets()));
             case ListObjectsAsOf list ->
                     awaitLogTimePast(list.timeMs(), view, wait)

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.runtime;
 
 import io.cyxcloud.placement.store.Rows;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -117,17 +118,19 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
             Aggregate<R> target, int source, Record<byte[], byte[]> record, InputRecord at) {
         boolean shouldEmit =
                 !isReplay && (emitted == null || !emitted.isAlreadyEmitted(at.offset()));
-        Change<R> change =
+        Change<R> first =
                 decide(target.inputs().get(source), record, at)
                         .orElseGet(() -> Change.none(target.undecodableReply()));
         List<OpenPartition<R>> progress = target.progress();
+        List<Change<R>> stored = new ArrayList<>(1);
         progress.getFirst()
                 .write(() -> {
-                    change.store().run();
+                    stored.add(first.storeAll());
                     if (positions != null) {
                         positions.advance(source, at.anchor());
                     }
                 });
+        Change<R> change = stored.getFirst();
         if (shouldEmit) {
             List<Output> outputs = change.outputs().get();
             if (emitted != null) {

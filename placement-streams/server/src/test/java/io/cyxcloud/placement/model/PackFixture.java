@@ -192,6 +192,10 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     }
 
     ObjectReply put(String key, ObjectBody body, long restoredFromMs) {
+        return put(bucket, key, body, restoredFromMs);
+    }
+
+    ObjectReply put(BucketId into, String key, ObjectBody body, long restoredFromMs) {
         var version =
                 new ObjectVersion(
                         new VersionId(Given.id(++idCount)),
@@ -206,7 +210,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
         return metadata.execute(
                 new CommitObject(
                         command(),
-                        bucket,
+                        into,
                         key,
                         version,
                         new Always(),

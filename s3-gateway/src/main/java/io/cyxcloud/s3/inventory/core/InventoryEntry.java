@@ -3,6 +3,8 @@ package io.cyxcloud.s3.inventory.core;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.query.ListedVersion;
+import io.cyxcloud.events.value.RecordCopy;
+import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.VersionName;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param etag the ETag without quotes
  * @param owner the object owner; null for the bucket owner
  * @param version the metadata that listings omit; null for delete markers and if no field needs it
+ * @param replication null if it has none, or was not looked up
  */
 public record InventoryEntry(
         String key,
@@ -24,7 +27,34 @@ public record InventoryEntry(
         long modifiedMs,
         String storageClass,
         @Nullable String owner,
-        @Nullable ObjectVersion version) {
+        @Nullable ObjectVersion version,
+        @Nullable ReplicationState replication) {
+    /** Sets {@code replication} to null. */
+    public InventoryEntry(
+            String key,
+            @Nullable VersionName name,
+            boolean latest,
+            boolean deleteMarker,
+            long sizeBytes,
+            String etag,
+            long modifiedMs,
+            String storageClass,
+            @Nullable String owner,
+            @Nullable ObjectVersion version) {
+        this(
+                key,
+                name,
+                latest,
+                deleteMarker,
+                sizeBytes,
+                etag,
+                modifiedMs,
+                storageClass,
+                owner,
+                version,
+                null);
+    }
+
     public static InventoryEntry of(ListedObject listed) {
         return new InventoryEntry(
                 listed.key(),
@@ -50,7 +80,8 @@ public record InventoryEntry(
                 listed.modifiedMs(),
                 listed.storageClass(),
                 listed.owner(),
-                null);
+                null,
+                listed.replication());
     }
 
     public InventoryEntry with(ObjectVersion found) {
@@ -64,6 +95,11 @@ public record InventoryEntry(
                 modifiedMs,
                 storageClass,
                 owner,
-                found);
+                found,
+                replication);
+    }
+
+    public InventoryEntry withReplication(@Nullable ReplicationState state) {
+        return state == null ? this : RecordCopy.with(this, "replication", state);
     }
 }

@@ -4,6 +4,7 @@ import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.EventHold;
 import io.cyxcloud.events.value.LockMode;
+import io.cyxcloud.events.value.ReplicationStatus;
 import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.s3.protocol.core.S3Error;
@@ -21,8 +22,14 @@ enum InventoryField {
     IS_MULTIPART_UPLOADED(
             "IsMultipartUploaded",
             (e, _) -> e.deleteMarker() ? "" : Boolean.toString(e.etag().contains("-"))),
-    /** Always empty: replication is not implemented. */
-    REPLICATION_STATUS("ReplicationStatus", (_, _) -> ""),
+    REPLICATION_STATUS(
+            "ReplicationStatus",
+            true,
+            (e, _) ->
+                    e.replication() == null
+                                    || e.replication().status() == ReplicationStatus.EXCLUDED
+                            ? ""
+                            : e.replication().status().name()),
     ENCRYPTION_STATUS("EncryptionStatus", version -> encryption(version.encryption())),
     OBJECT_LOCK_RETAIN_UNTIL_DATE(
             "ObjectLockRetainUntilDate",
@@ -59,8 +66,13 @@ enum InventoryField {
     private final BiFunction<InventoryEntry, String, String> value;
 
     InventoryField(String text, BiFunction<InventoryEntry, String, String> value) {
+        this(text, false, value);
+    }
+
+    InventoryField(
+            String text, boolean requiresLookup, BiFunction<InventoryEntry, String, String> value) {
         this.text = text;
-        this.requiresLookup = false;
+        this.requiresLookup = requiresLookup;
         this.value = value;
     }
 

@@ -241,7 +241,14 @@ final class BucketApi {
                                     Operation.PUT_BUCKET_SETTING,
                                     WRITE.document("AbacStatus(Status)"))
                             .remarks("`Disabled`; `Enabled` is `NotImplemented`"),
-                    get("GetBucketReplication", "replication", Operation.GET_BUCKET_SETTING),
+                    get("GetBucketReplication", "replication", Operation.BUCKET_REPLICATION),
+                    put(
+                                    "PutBucketReplication",
+                                    "replication",
+                                    Operation.BUCKET_REPLICATION,
+                                    BucketDocuments.REPLICATION)
+                            .remarks("to one destination, which an operator has registered"),
+                    delete("DeleteBucketReplication", "replication", Operation.BUCKET_REPLICATION),
                     get("GetBucketRequestPayment", "requestPayment", Operation.GET_BUCKET_SETTING)
                             .remarks("`BucketOwner`"),
                     put(

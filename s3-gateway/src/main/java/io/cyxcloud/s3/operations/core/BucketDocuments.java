@@ -63,6 +63,47 @@ final class BucketDocuments {
                       BlockPublicAcls IgnorePublicAcls BlockPublicPolicy RestrictPublicBuckets)
                     """);
 
+    private static final String REPLICATION_RULE = "/ReplicationConfiguration/Rule/";
+
+    static final Members REPLICATION =
+            WRITE.document(
+                            """
+                            ReplicationConfiguration(Role Rule*(
+                              ID Priority Prefix Status
+                              Filter(Prefix Tag(Key Value) And(Prefix Tag*(Key Value)))
+                              DeleteMarkerReplication(Status) ExistingObjectReplication(Status)
+                              SourceSelectionCriteria(SseKmsEncryptedObjects ReplicaModifications)
+                              Destination(Bucket StorageClass EncryptionConfiguration(ReplicaKmsKeyID))))
+                            """)
+                    .rejected(
+                            REPLICATION_RULE + "Filter/Not " + REPLICATION_RULE + "Filter/And/Not",
+                            "A filter has one prefix and tags.")
+                    .ignored("x-amz-bucket-object-lock-token", "Object Lock needs no token.")
+                    .rejected(
+                            REPLICATION_RULE
+                                    + "Destination/EncryptionConfiguration/UseSourceMultiRegionKey",
+                            "Keys are not shared with a target.")
+                    .implementedAs(
+                            REPLICATION_RULE
+                                    + "SourceSelectionCriteria/SseKmsEncryptedObjects/Status",
+                            "Enabled")
+                    .implementedAs(
+                            REPLICATION_RULE
+                                    + "SourceSelectionCriteria/ReplicaModifications/Status",
+                            "Disabled")
+                    .rejected(
+                            REPLICATION_RULE
+                                    + "Destination/Account "
+                                    + REPLICATION_RULE
+                                    + "Destination/AccessControlTranslation",
+                            "The target's credentials decide who owns a replica.")
+                    .rejected(
+                            REPLICATION_RULE
+                                    + "Destination/Metrics "
+                                    + REPLICATION_RULE
+                                    + "Destination/ReplicationTime",
+                            "The recovery point is always reported.");
+
     static final Members WEBSITE =
             WRITE.document(
                     """

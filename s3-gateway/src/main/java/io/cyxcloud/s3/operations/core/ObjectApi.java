@@ -85,7 +85,8 @@ final class ObjectApi {
                     x-amz-source-expected-bucket-owner
                     """);
 
-    private static final String IMPORT_MARKER = "x-cyx-import-after x-cyx-import-time";
+    private static final String IMPORT_MARKER =
+            "x-cyx-import-after x-cyx-import-replica x-cyx-import-time";
     private static final String IMPORT = IMPORT_MARKER + " x-cyx-import-etag";
 
     private static final Members PUT =

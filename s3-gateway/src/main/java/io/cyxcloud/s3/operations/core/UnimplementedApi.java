@@ -50,8 +50,6 @@ final class UnimplementedApi {
                     notImplemented("GetBucketMetricsConfiguration", "GET /b?metrics&id={id}"),
                     notImplemented("ListBucketMetricsConfigurations", "GET /b?metrics"),
                     notImplemented("PutBucketMetricsConfiguration", "PUT /b?metrics&id={id}"),
-                    notImplemented("DeleteBucketReplication", "DELETE /b?replication"),
-                    notImplemented("PutBucketReplication", "PUT /b?replication"),
                     notImplemented("CreateSession", "GET /b?session"),
                     notImplemented("ListDirectoryBuckets", "GET /?x-id=ListDirectoryBuckets"),
                     notImplemented("RenameObject", "PUT /b/k?renameObject"),

@@ -22,6 +22,7 @@ public final class ObjectNames {
     public static boolean isBucketName(String name) {
         return BUCKET.matcher(name).matches()
                 && !name.contains("..")
+                && !name.contains(SnapshotAlias.SEPARATOR)
                 && !IPV4.matcher(name).matches()
                 && !RESERVED.matcher(name).matches();
     }

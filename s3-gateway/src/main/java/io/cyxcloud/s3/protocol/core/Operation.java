@@ -42,7 +42,9 @@ public enum Operation {
     BUCKET_WEBSITE,
     /** Serves GET, PUT and DELETE. A GET without an id lists the configurations. */
     BUCKET_INVENTORY,
-    /** Reads a setting that cannot be enabled here, such as replication. */
+    /** Serves GET, PUT and DELETE. */
+    BUCKET_REPLICATION,
+    /** Reads a setting that cannot be enabled here, such as acceleration. */
     GET_BUCKET_SETTING,
     /** Writes request payment, acceleration or ABAC, which can only be set to off. */
     PUT_BUCKET_SETTING,

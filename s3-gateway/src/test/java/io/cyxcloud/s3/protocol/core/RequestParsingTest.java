@@ -469,7 +469,7 @@ class RequestParsingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"PUT, analytics", "PUT, replication", "PUT, policyStatus"})
+    @CsvSource({"PUT, analytics", "PUT, metrics", "PUT, policyStatus"})
     void unsupportedIsNotImplemented(String method, String query) {
         assertRejected(
                 S3Error.NOT_IMPLEMENTED,

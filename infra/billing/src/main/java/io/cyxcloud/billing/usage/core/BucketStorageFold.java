@@ -115,7 +115,7 @@ final class BucketStorageFold {
     }
 
     private void setSize(BucketId bucket, byte[] row, long size, long atMs) {
-        meter.addStored(bucket, atMs, sizes.replace(row, size));
+        meter.addStored(bucket.visible(), atMs, sizes.replace(row, size));
     }
 
     private static byte[] bytes(UploadId upload) {

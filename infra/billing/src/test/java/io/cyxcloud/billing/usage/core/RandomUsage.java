@@ -185,7 +185,7 @@ final class RandomUsage {
             add(new BucketDeleted(command(), name, existing, new DeletionId(id()), nowMs));
             return;
         }
-        BucketId created = new BucketId(id());
+        BucketId created = new BucketId(id()).visible();
         buckets.put(name, created);
         held.put(created, new HashMap<>());
         owners.put(created, "owner" + random.nextInt(2));

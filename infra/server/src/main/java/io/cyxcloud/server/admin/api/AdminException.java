@@ -4,6 +4,7 @@ import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.api.OutOfHistoryException;
+import io.cyxcloud.placement.clone.CloneException;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.server.error.OperatorException;
 import java.util.Optional;
@@ -51,7 +52,7 @@ public final class AdminException extends OperatorException {
         return Optional.ofNullable(
                 switch (failure) {
                     case AdminException e -> e;
-                    case OperatorException _ -> conflict(message);
+                    case OperatorException _, CloneException _ -> conflict(message);
                     case IllegalArgumentException _, OutOfHistoryException _ -> invalid(message);
                     case NoSuchBucketException _ ->
                             notFound(

@@ -2,9 +2,11 @@ package io.cyxcloud.server.admin.erasure;
 
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.SharedErasure;
+import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.server.replication.ReplicationTarget;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,8 +20,14 @@ import org.jspecify.annotations.Nullable;
  * The copies that keep bytes of erased objects on the disks. Immutable.
  *
  * @param copies sorted by the erased object
+ * @param relatives the buckets that may have the object because of a fork or a replication
  */
-public record CopyReport(List<Copy> copies) {
+public record CopyReport(List<Copy> copies, List<String> relatives) {
+    /** Creates a report without relatives. */
+    public CopyReport(List<Copy> copies) {
+        this(copies, List.of());
+    }
+
     private static final int LINES_MAX = 20;
 
     /**
@@ -71,6 +79,30 @@ public record CopyReport(List<Copy> copies) {
                                                 one.erased(),
                                                 "an object in another bucket",
                                                 one.historyUntil()))
+                        .toList(),
+                relatives.isEmpty() ? relatives : List.of("another bucket"));
+    }
+
+    /**
+     * Adds the buckets that an erasure does not reach. Their small objects are not among the
+     * copies.
+     */
+    CopyReport withRelatives(Metadata metadata, BucketRow bucket) {
+        Stream<String> family =
+                metadata.bucketPages(new FindBuckets("", "", bucket.owner(), FindBuckets.COUNT_MAX))
+                        .flatMap(List::stream)
+                        .filter(one ->
+                                one.bucket().family() == bucket.bucket().family()
+                                        && !one.name().equals(bucket.name()))
+                        .map(BucketRow::name);
+        return new CopyReport(
+                copies,
+                Stream.concat(
+                                family,
+                                ReplicationTarget.store(metadata)
+                                        .read(bucket.name())
+                                        .map(one -> one.endpoint() + "/" + one.bucket())
+                                        .stream())
                         .toList());
     }
 
@@ -90,6 +122,10 @@ public record CopyReport(List<Copy> copies) {
         if (!lines.isEmpty()) {
             lines.add("the shared shards stay on the disks until every copy is erased too");
         }
+        relatives.forEach(name ->
+                lines.add(
+                        "%s is related by a fork or a replication; erase the key there too"
+                                .formatted(name)));
         return lines;
     }
 
@@ -100,7 +136,10 @@ public record CopyReport(List<Copy> copies) {
         if (!names.isEmpty()) {
             metadata.bucketPages(new FindBuckets("", "", null, FindBuckets.COUNT_MAX))
                     .flatMap(List::stream)
-                    .forEach(row -> names.replace(row.bucket(), row.name()));
+                    .forEach(row -> {
+                        names.replace(row.bucket(), row.name());
+                        names.replace(row.bucket().retained(), row.name());
+                    });
         }
         return names;
     }

@@ -24,6 +24,7 @@ import io.cyxcloud.server.admin.bucket.BucketRoutes;
 import io.cyxcloud.server.admin.bucket.S3Permissions;
 import io.cyxcloud.server.erasure.core.InstanceNames;
 import io.cyxcloud.server.erasure.core.PendingErasures;
+import io.cyxcloud.server.migration.MigrationStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -81,6 +82,7 @@ public final class ErasureRoutes {
             caller.require(ErasureApi.PURGE.action(), "*");
         }
         BucketRow bucket = permissions.bucket();
+        MigrationStore.requireDetached(cluster.metadata(), bucket.name());
         String by = caller.requester(request.by());
         EraseObject command =
                 new EraseObject(
@@ -100,7 +102,10 @@ public final class ErasureRoutes {
         if (request.purgeNow()) {
             progress().append(new PurgeRequested(by));
         }
-        CopyReport copies = progress().copies(new ObjectName(bucket.bucket(), request.key()));
+        CopyReport copies =
+                progress()
+                        .copies(new ObjectName(bucket.bucket(), request.key()))
+                        .withRelatives(cluster.metadata(), bucket);
         return caller.isAllowed(ErasureApi.COPIES.action(), "*")
                 ? copies
                 : copies.limitedTo(bucket.name());

@@ -2,6 +2,7 @@ package io.cyxcloud.server.admin.history;
 
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.RequestOrigin;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -35,6 +36,7 @@ final class Bursts {
         if ((deletion || event instanceof ObjectEvent.ObjectCommitted)
                 && event instanceof ObjectEvent.OfKey change
                 && change.bucket().equals(bucket)
+                && !change.origin().equals(RequestOrigin.CLONES)
                 && change.key().startsWith(prefix)) {
             String principal = change.origin().principal();
             changes.add(

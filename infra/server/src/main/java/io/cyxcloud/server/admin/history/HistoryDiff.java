@@ -2,29 +2,30 @@ package io.cyxcloud.server.admin.history;
 
 import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.query.ObjectPage;
-import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.restore.core.KeyChange;
 import io.cyxcloud.placement.restore.core.ListingDiff;
+import io.cyxcloud.placement.restore.core.PagePair;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiFunction;
 
 /** Compares the listings of two times, one page of each per call. */
-final class HistoryDiff {
+public final class HistoryDiff {
     private HistoryDiff() {}
 
-    /** Compares the keys up to the earlier end of the two pages, which start at the same key. */
     static HistoryApi.Diff of(ObjectPage before, ObjectPage after, long fromMs) {
-        String end =
-                Stream.of(before, after)
-                        .filter(ObjectPage::truncated)
-                        .map(ObjectPage::nextStartAfter)
-                        .min(Listing::compareUtf8)
-                        .orElse(null);
+        return of(before, after, (past, present) -> new ListingDiff(past, present, fromMs));
+    }
+
+    /** Compares the keys up to the earlier end of the two pages, which start at the same key. */
+    public static HistoryApi.Diff of(
+            ObjectPage before,
+            ObjectPage after,
+            BiFunction<Iterator<ListedObject>, Iterator<ListedObject>, ListingDiff> compare) {
+        PagePair pages = new PagePair(before, after);
         List<HistoryApi.Change> changes = new ArrayList<>();
-        new ListingDiff(upTo(before, end), upTo(after, end), fromMs)
+        pages.diff(compare)
                 .forEachRemaining(change ->
                         changes.add(
                                 switch (change) {
@@ -38,13 +39,7 @@ final class HistoryDiff {
                                             new HistoryApi.Change(
                                                     now.key(), state(then), state(now));
                                 }));
-        return new HistoryApi.Diff(changes, end);
-    }
-
-    private static Iterator<ListedObject> upTo(ObjectPage page, @Nullable String end) {
-        return page.entries().stream()
-                .filter(one -> end == null || Listing.compareUtf8(one.key(), end) <= 0)
-                .iterator();
+        return new HistoryApi.Diff(changes, pages.end());
     }
 
     private static HistoryApi.State state(ListedObject one) {

@@ -19,6 +19,7 @@ import io.cyxcloud.server.admin.events.EventApi;
 import io.cyxcloud.server.admin.events.LogSearches;
 import io.cyxcloud.server.admin.job.JobApi;
 import io.cyxcloud.server.admin.job.Jobs;
+import io.cyxcloud.server.migration.MigrationStore;
 import io.cyxcloud.server.status.NodeSpaceReader;
 import io.cyxcloud.server.status.core.NodeSpace;
 import java.io.IOException;
@@ -112,7 +113,8 @@ public final class HistoryRoutes {
                 bursts.newestFirst(), startMs > fromMs ? Long.valueOf(startMs) : null);
     }
 
-    private static S3Permissions authorize(
+    /** Returns the caller's permissions, or throws if the history of a prefix cannot be listed. */
+    public static S3Permissions authorize(
             AdminCluster cluster, Caller caller, String bucket, String prefix)
             throws IOException, InterruptedException {
         S3Permissions permissions = S3Permissions.of(cluster, caller, bucket);
@@ -121,6 +123,7 @@ public final class HistoryRoutes {
                     "s3:ListBucket, s3:ListBucketVersions and cyx:ListBucketAsOf",
                     PolicyRequest.arn(bucket));
         }
+        MigrationStore.requireDetached(cluster.metadata(), bucket);
         return permissions;
     }
 

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Restores the keys that a caller's S3 permissions allow, and reports the others. */
-final class RestoreJob implements PointInTimeRestore.Guard {
+public final class RestoreJob implements PointInTimeRestore.Guard {
     private static final int LISTED_MAX = 500;
 
     /** Replaced between batches, while no key is in flight. */
@@ -22,7 +22,7 @@ final class RestoreJob implements PointInTimeRestore.Guard {
 
     private final HistoryApi.RestoreRequest request;
 
-    RestoreJob(S3Permissions permissions, HistoryApi.RestoreRequest request) {
+    public RestoreJob(S3Permissions permissions, HistoryApi.RestoreRequest request) {
         this.permissions = permissions;
         this.request = request;
     }
@@ -42,9 +42,14 @@ final class RestoreJob implements PointInTimeRestore.Guard {
     }
 
     Jobs.Outcome run(PointInTimeRestore restore, Jobs.Progress progress) {
+        return runUnguarded(restore.guardedBy(this), progress);
+    }
+
+    /** Runs a restore that was authorized as a whole. */
+    public Jobs.Outcome runUnguarded(PointInTimeRestore restore, Jobs.Progress progress) {
         Tally tally = new Tally(progress);
         try {
-            restore.guardedBy(this).run(request.dryRun(), tally);
+            restore.run(request.dryRun(), tally);
         } catch (MetadataUnavailableException e) {
             throw AdminException.unavailable(
                     "metadata is unavailable: %s; completed changes are kept, so start the restore again to finish"

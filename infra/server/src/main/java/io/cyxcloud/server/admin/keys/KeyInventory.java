@@ -52,6 +52,7 @@ public final class KeyInventory {
         secrets()
                 .forEach(key ->
                         needs.merge(key.secret().key().kekId(), KeyNeeds.SECRET, KeyNeeds::plus));
+        remoteSecrets().forEach(one -> needs.merge(one.kekId(), KeyNeeds.SECRET, KeyNeeds::plus));
         return needs;
     }
 
@@ -80,5 +81,9 @@ public final class KeyInventory {
         return keys.all().stream()
                 .filter(key -> kekIds.contains(key.secret().key().kekId()))
                 .toList();
+    }
+
+    List<RemoteSecret> remoteSecrets() {
+        return RemoteSecret.all(metadata).filter(one -> kekIds.contains(one.kekId())).toList();
     }
 }

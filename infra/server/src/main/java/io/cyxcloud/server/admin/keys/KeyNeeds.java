@@ -9,7 +9,7 @@ import io.cyxcloud.events.value.SystemBucket;
  * @param versionCount existing object versions
  * @param historyCount rows of the history window
  * @param partCount parts of incomplete multipart uploads
- * @param secretCount secrets of access keys
+ * @param secretCount secrets of access keys, migration sources and replication targets
  * @param fileCount checkpoint, step and archive files
  */
 public record KeyNeeds(

@@ -74,8 +74,18 @@ public final class KeyRewrap {
     /** Rewraps what the inventory finds, except for the history and incomplete uploads. */
     public Result run(KeyInventory inventory) throws IOException {
         inventory.secrets().forEach(this::rewrap);
+        inventory.remoteSecrets().forEach(this::rewrap);
         inventory.scan(this::rewrap);
         return new Result(versionCount, secretCount, fileCount, failureCount);
+    }
+
+    private void rewrap(RemoteSecret secret) {
+        try {
+            secret.rewrap().accept(keys);
+            secretCount++;
+        } catch (IngestException | OperatorException e) {
+            fail("the remote credentials of bucket " + secret.bucket(), e);
+        }
     }
 
     private void rewrap(StoredKey key) {

@@ -3,9 +3,9 @@ package io.cyxcloud.server.admin.migration;
 import io.cyxcloud.server.admin.api.AdminException;
 import io.cyxcloud.server.admin.api.Endpoint;
 import io.cyxcloud.server.admin.job.JobApi;
-import io.cyxcloud.server.migration.MigrationSource;
+import io.cyxcloud.server.background.core.JobState;
+import io.cyxcloud.server.migration.RemoteStore;
 import io.cyxcloud.server.migration.core.MigrationFinding;
-import io.cyxcloud.server.migration.core.MigrationState;
 import io.cyxcloud.server.migration.core.MigrationTotals;
 import io.cyxcloud.server.migration.core.RunMode;
 import java.util.List;
@@ -19,20 +19,34 @@ public final class MigrationApi {
     /** Below this, a connection could be idle for so long that a server closes it. */
     private static final long RATE_MIN = 256 << 10;
 
-    public record SourceRequest(MigrationSource source) {}
+    public record SourceRequest(RemoteStore source) {}
 
     public record SourceBuckets(List<String> buckets) {}
 
-    /** With {@code delete}, versions that the source lacks are deleted. */
-    public record StartRequest(MigrationSource source, String bucket, boolean delete, long rate) {
+    /**
+     * With {@code delete}, versions that the source lacks are deleted. With {@code readThrough},
+     * clients can use the bucket at once.
+     */
+    public record StartRequest(
+            RemoteStore source,
+            String bucket,
+            boolean delete,
+            long rate,
+            boolean readThrough,
+            @Nullable RunMode mode) {
         public StartRequest {
+            if (mode == RunMode.DRY_RUN
+                    || (mode != null && mode != RunMode.COPY && (delete || readThrough))) {
+                throw new IllegalArgumentException(
+                        "mode: expected COPY, which is the default, or a verification without other options");
+            }
             checkRate(rate);
         }
     }
 
     /** With {@code printFindings}, the job's output has every finding as a line of JSON. */
     public record CheckRequest(
-            MigrationSource source,
+            RemoteStore source,
             String bucket,
             RunMode mode,
             boolean delete,
@@ -50,11 +64,10 @@ public final class MigrationApi {
     public record Summary(MigrationTotals totals, List<MigrationFinding> findings) {}
 
     /** An absent field keeps its value. The state is RUNNING, PAUSED or CANCELLED. */
-    public record UpdateRequest(
-            String bucket, @Nullable MigrationState state, @Nullable Long rate) {
+    public record UpdateRequest(String bucket, @Nullable JobState state, @Nullable Long rate) {
         public UpdateRequest {
             checkRate(rate == null ? 0 : rate);
-            if (state == MigrationState.FINISHED || state == MigrationState.FAILED) {
+            if (state == JobState.FINISHED || state == JobState.FAILED) {
                 throw new IllegalArgumentException("state: expected RUNNING, PAUSED or CANCELLED");
             }
         }
@@ -67,12 +80,14 @@ public final class MigrationApi {
     public record Status(
             String bucket,
             String endpoint,
-            MigrationState state,
+            JobState state,
             boolean active,
             String message,
             long rate,
             long updatedMs,
-            Summary summary) {}
+            Summary summary,
+            boolean readThrough,
+            RunMode mode) {}
 
     public record ShowRequest(String bucket) {}
 
@@ -112,6 +127,14 @@ public final class MigrationApi {
                     UpdateRequest.class,
                     Status.class,
                     "Pause, resume, cancel or throttle a migration.");
+    public static final Endpoint<ShowRequest, Status> DETACH =
+            Endpoint.post(
+                    "detachMigration",
+                    "/migrations/detach",
+                    "admin:UpdateMigration",
+                    ShowRequest.class,
+                    Status.class,
+                    "Stop reading through to the source. The migration must have finished without problems.");
     public static final Endpoint<ShowRequest, Status> GET =
             Endpoint.get(
                     "getMigration",
@@ -131,7 +154,8 @@ public final class MigrationApi {
 
     private MigrationApi() {}
 
-    private static void checkRate(long rate) {
+    /** Throws {@link AdminException} if a rate limit is too low. */
+    public static void checkRate(long rate) {
         if (rate != 0 && rate < RATE_MIN) {
             throw AdminException.invalid(
                     "the rate must be at least 256KiB per second, or 0 for no limit");

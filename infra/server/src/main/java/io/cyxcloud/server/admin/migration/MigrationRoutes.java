@@ -1,5 +1,9 @@
 package io.cyxcloud.server.admin.migration;
 
+import io.cyxcloud.events.query.VersionsQuery;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.s3.bucket.HeadBucket;
+import io.cyxcloud.s3.cache.BucketCache;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.server.admin.api.AdminCluster;
 import io.cyxcloud.server.admin.api.AdminException;
@@ -9,14 +13,14 @@ import io.cyxcloud.server.admin.api.Route;
 import io.cyxcloud.server.admin.bucket.BucketRoutes;
 import io.cyxcloud.server.admin.job.JobApi;
 import io.cyxcloud.server.admin.job.Jobs;
+import io.cyxcloud.server.background.core.JobState;
 import io.cyxcloud.server.migration.BucketMigration;
-import io.cyxcloud.server.migration.MigrationSource;
 import io.cyxcloud.server.migration.MigrationStore;
 import io.cyxcloud.server.migration.MigrationWorker;
+import io.cyxcloud.server.migration.RemoteStore;
 import io.cyxcloud.server.migration.RunLedger;
 import io.cyxcloud.server.migration.core.Migration;
 import io.cyxcloud.server.migration.core.MigrationProgress;
-import io.cyxcloud.server.migration.core.MigrationState;
 import io.cyxcloud.server.migration.core.MigrationTotals;
 import io.cyxcloud.server.migration.core.RunMode;
 import io.cyxcloud.server.s3client.http.RawS3Client;
@@ -33,6 +37,9 @@ public final class MigrationRoutes {
     private static final int PAGE_MAX = 100;
     private static final int SOURCE_BUCKETS_MAX = 100_000;
 
+    /** A lease that keeps the workers away for a moment. */
+    private static final String STARTING = "starting";
+
     private final AdminCluster cluster;
 
     private MigrationRoutes(AdminCluster cluster) {
@@ -47,6 +54,7 @@ public final class MigrationRoutes {
                         (_, request) -> sourceBuckets(request.source())),
                 Route.of(MigrationApi.START, routes::start),
                 Route.of(MigrationApi.CHECK, routes::check),
+                Route.of(MigrationApi.DETACH, (_, request) -> routes.detach(request.bucket())),
                 Route.of(MigrationApi.UPDATE, (_, request) -> routes.update(request)),
                 Route.of(
                         MigrationApi.GET,
@@ -65,9 +73,9 @@ public final class MigrationRoutes {
                 });
     }
 
-    private static MigrationApi.SourceBuckets sourceBuckets(MigrationSource source) {
+    private static MigrationApi.SourceBuckets sourceBuckets(RemoteStore source) {
         List<String> names = new ArrayList<>();
-        try (RawS3Client client = MigrationWorker.open(source)) {
+        try (RawS3Client client = source.open()) {
             String token = null;
             do {
                 XmlElement page =
@@ -95,16 +103,16 @@ public final class MigrationRoutes {
     }
 
     private static AdminException unreadable(
-            MigrationSource source, String subject, IOException cause) {
+            RemoteStore source, String subject, IOException cause) {
         return AdminException.conflict(
                 "the console cannot list %s at %s: %s. Check the endpoint, the region and the key pair"
                         .formatted(subject, source, cause.getMessage()));
     }
 
     /** The run acts as root, so the caller must be trusted with all of the bucket's objects. */
-    private static void admit(Caller caller, MigrationSource source, String bucket) {
+    private static void admit(Caller caller, RemoteStore source, String bucket) {
         caller.require("cyx:ImportObject", BucketRoutes.objectArn(bucket, "*"));
-        try (RawS3Client client = MigrationWorker.open(source)) {
+        try (RawS3Client client = source.open()) {
             BucketMigration.probe(client, bucket);
         } catch (IOException e) {
             throw unreadable(source, bucket, e);
@@ -116,7 +124,10 @@ public final class MigrationRoutes {
         MigrationWorker worker = worker();
         String bucket = request.bucket();
         admit(caller, request.source(), bucket);
-        if (cluster.metadata().bucket(bucket).isEmpty()) {
+        RunMode mode = Objects.requireNonNullElse(request.mode(), RunMode.COPY);
+        if (mode != RunMode.COPY) {
+            var _ = BucketRoutes.require(cluster.metadata(), bucket);
+        } else if (cluster.metadata().bucket(bucket).isEmpty()) {
             try (RawS3Client target = worker.openTarget()) {
                 var _ = target.call(S3Request.of("PUT", bucket, ""));
             } catch (IOException e) {
@@ -124,17 +135,20 @@ public final class MigrationRoutes {
                         "cannot create the bucket %s: %s".formatted(bucket, e.getMessage()));
             }
         }
+        Optional<Migration> previous = worker.store().read(bucket);
+        requireReplaceable(previous, request);
+        boolean wasAttached = previous.filter(Migration::readThrough).isPresent();
+        boolean attaches = request.readThrough() && !wasAttached;
+        if (attaches) {
+            prepareReadThrough(worker, request);
+        }
         String encrypted = worker.store().encrypt(bucket, request.source());
         Optional<Migration> started =
                 worker.store()
                         .update(
                                 bucket,
                                 found -> {
-                                    if (found.filter(one -> !one.state().hasEnded()).isPresent()) {
-                                        throw AdminException.conflict(
-                                                "%s is already being migrated: see 'cyxcloud migrate status', and resume or cancel it"
-                                                        .formatted(bucket));
-                                    }
+                                    requireReplaceable(found, request);
                                     // The new run aborts the uploads that the previous one could
                                     // not.
                                     var progress =
@@ -151,14 +165,105 @@ public final class MigrationRoutes {
                                                     encrypted,
                                                     request.delete(),
                                                     request.rate(),
-                                                    MigrationState.RUNNING,
+                                                    JobState.RUNNING,
                                                     "",
-                                                    "",
-                                                    caller.nowMs(),
-                                                    progress));
+                                                    attaches ? STARTING : "",
+                                                    System.currentTimeMillis(),
+                                                    progress,
+                                                    attaches
+                                                            || found.filter(Migration::readThrough)
+                                                                    .isPresent(),
+                                                    mode));
                                 });
+        if (attaches) {
+            // Neither clients nor the backfill may write before every gateway knows of the source.
+            Thread.sleep(BucketCache.TTL);
+            var _ =
+                    worker.store()
+                            .update(
+                                    bucket,
+                                    found ->
+                                            found.filter(one -> one.lease().equals(STARTING))
+                                                    .map(one ->
+                                                            one.withProgress(
+                                                                    "",
+                                                                    one.updatedMs(),
+                                                                    one.progress())));
+        }
         worker.wake();
         return status(bucket, started);
+    }
+
+    private static void requireReplaceable(
+            Optional<Migration> found, MigrationApi.StartRequest request) {
+        String bucket = request.bucket();
+        if (found.filter(one -> !one.state().hasEnded()).isPresent()) {
+            throw AdminException.conflict(
+                    "%s is already being migrated: see 'cyxcloud migrate status', and resume or cancel it"
+                            .formatted(bucket));
+        }
+        if (found.filter(
+                        one ->
+                                one.readThrough()
+                                        && !one.endpoint().equals(request.source().endpoint()))
+                .isPresent()) {
+            throw AdminException.conflict(
+                    "%s reads through to %s, and can have no other source"
+                            .formatted(bucket, found.orElseThrow().endpoint()));
+        }
+    }
+
+    private void prepareReadThrough(MigrationWorker worker, MigrationApi.StartRequest request)
+            throws IOException, InterruptedException {
+        String bucket = request.bucket();
+        BucketId id = BucketRoutes.require(cluster.metadata(), bucket).bucket();
+        if (!request.delete()
+                && !cluster.metadata()
+                        .versions(new VersionsQuery(id, "", "", "", null, 1))
+                        .entries()
+                        .isEmpty()) {
+            throw AdminException.conflict(
+                    "%s is not empty. A read-through shows the source's keys instead, so it needs --delete"
+                            .formatted(bucket));
+        }
+        try (RawS3Client source = request.source().open();
+                RawS3Client target = worker.openTarget()) {
+            if (id.toString()
+                    .equals(
+                            source.call(S3Request.of("HEAD", bucket, ""))
+                                    .first(HeadBucket.ID_HEADER))) {
+                throw AdminException.invalid("a bucket cannot read through to itself");
+            }
+            new BucketMigration(
+                            source,
+                            bucket,
+                            target,
+                            bucket,
+                            RunMode.COPY,
+                            request.delete(),
+                            new RunLedger(bucket, MigrationProgress.START, _ -> {}, _ -> {}))
+                    .prepareReadThrough();
+        } catch (IOException e) {
+            throw AdminException.conflict(
+                    "cannot read through to %s: %s".formatted(request.source(), e.getMessage()));
+        }
+    }
+
+    private MigrationApi.Status detach(String bucket) throws IOException, InterruptedException {
+        return status(
+                bucket,
+                worker().store()
+                        .update(
+                                bucket,
+                                found ->
+                                        found.map(one -> {
+                                            if (!one.hasCopiedAll()) {
+                                                throw AdminException.conflict(
+                                                        "%s is not completely copied: wait, or correct the problems and start again. 'cyxcloud migrate cancel' gives up the remaining keys"
+                                                                .formatted(bucket));
+                                            }
+                                            return one.detached(JobState.FINISHED);
+                                        })));
     }
 
     private JobApi.Job check(Caller caller, MigrationApi.CheckRequest request)
@@ -192,7 +297,10 @@ public final class MigrationRoutes {
                         },
                         keyCount -> progress.set(keyCount, 0));
         ledger.limitRate(request.rate());
-        try (RawS3Client source = MigrationWorker.open(request.source());
+        ledger.skip(worker.store().claims(request.bucket()));
+        ledger.readThrough(
+                worker.store().read(request.bucket()).filter(Migration::readThrough).isPresent());
+        try (RawS3Client source = request.source().open();
                 RawS3Client target = worker.openTarget()) {
             new BucketMigration(
                             source,
@@ -222,6 +330,11 @@ public final class MigrationRoutes {
     }
 
     private static Migration updated(Migration migration, MigrationApi.UpdateRequest request) {
+        if (migration.readThrough()
+                && request.state() == JobState.CANCELLED
+                && (migration.mode() == RunMode.COPY || migration.state().hasEnded())) {
+            return migration.detached(JobState.CANCELLED);
+        }
         if (migration.state().hasEnded()) {
             throw AdminException.conflict(
                     "the migration of %s has ended; start another to copy the difference"
@@ -259,7 +372,9 @@ public final class MigrationRoutes {
                 one.message(),
                 one.bytesPerSecondMax(),
                 one.updatedMs(),
-                summary(one.progress()));
+                summary(one.progress()),
+                one.readThrough(),
+                one.mode());
     }
 
     private static MigrationApi.Summary summary(MigrationProgress progress) {

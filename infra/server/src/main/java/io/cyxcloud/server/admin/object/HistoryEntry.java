@@ -15,9 +15,11 @@ import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
+import io.cyxcloud.events.object.ObjectEvent.CloneChanged;
 import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.EncryptionUpdated;
+import io.cyxcloud.events.object.ObjectEvent.KeyClaimed;
 import io.cyxcloud.events.object.ObjectEvent.KeysRewrapped;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
@@ -28,6 +30,7 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
+import io.cyxcloud.events.object.ObjectEvent.ReplicationRecorded;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
@@ -155,7 +158,13 @@ record HistoryEntry(
                             of.upload());
             case UploadCompleted of -> "upload completed: " + of.upload();
             case UploadAborted of -> "upload aborted: " + of.upload();
-            case BucketFenced _, BucketUnfenced _, BucketRulesApplied _ -> fields(event);
+            case BucketFenced _,
+                    BucketUnfenced _,
+                    CloneChanged _,
+                    KeyClaimed _,
+                    ReplicationRecorded _,
+                    BucketRulesApplied _ ->
+                    fields(event);
         };
     }
 

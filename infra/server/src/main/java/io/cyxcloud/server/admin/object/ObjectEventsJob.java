@@ -1,6 +1,7 @@
 package io.cyxcloud.server.admin.object;
 
 import io.cyxcloud.events.log.EventFeed;
+import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
@@ -56,6 +57,11 @@ final class ObjectEventsJob {
                 List.of(Topics.OBJECT_EVENTS),
                 Set.of(Bytes.copyOf(RecordKeys.ofObject(bucket.bucket(), request.key()))),
                 entry -> {
+                    // A command's events for snapshots and forks have its record key.
+                    if (entry.event() instanceof ObjectEvent event
+                            && !event.bucket().equals(bucket.bucket())) {
+                        return;
+                    }
                     add(entry);
                     entry.streams()
                             .forEach(id -> streams.add(Bytes.copyOf(RecordKeys.ofStream(id))));

@@ -40,7 +40,7 @@ public record StepManifest(
         Map<String, List<Long>> startOffsets,
         Map<String, List<Long>> endOffsets) {
     /** The format that this version writes and reads. */
-    public static final int FORMAT = 7;
+    public static final int FORMAT = 8;
 
     public StepManifest {
         startOffsets = new TreeMap<>(startOffsets);

@@ -15,6 +15,11 @@ public final class ConsoleSection {
         if (!config.console().gateway().isEmpty()) {
             return origin("console.gateway", config.console().gateway());
         }
+        return localGateway(config, config.gateway().port());
+    }
+
+    /** Returns the URL of the gateway on this machine. */
+    public static URI localGateway(CyxConfig config, int port) {
         CyxConfig.Gateway gateway = config.gateway();
         String host =
                 switch (gateway.host()) {
@@ -26,7 +31,7 @@ public final class ConsoleSection {
                                     : gateway.host();
                 };
         String scheme = gateway.tlsCertificate().isEmpty() ? "http" : "https";
-        return origin("gateway.host", scheme + "://" + host + ":" + gateway.port());
+        return origin("gateway.host", scheme + "://" + host + ":" + port);
     }
 
     /**

@@ -25,6 +25,10 @@ public record ListedKeyVersion(
         return new Identity(marker, etag, sizeBytes, modifiedMs / 1_000);
     }
 
+    public boolean isSameAs(ListedKeyVersion other) {
+        return identity().equals(other.identity());
+    }
+
     /** Returns a name for reports. */
     public String label() {
         return (marker ? "the delete marker of " : "the version of ") + IsoTime.format(modifiedMs);

@@ -20,8 +20,15 @@ import java.util.stream.IntStream;
  *
  * @param versions in the order of the document, so newest first for each key
  * @param next the query parameters of the next page; empty on the last
+ * @param prefixes the common prefixes
  */
-public record ListingPage(List<ListedKeyVersion> versions, Map<String, String> next) {
+public record ListingPage(
+        List<ListedKeyVersion> versions, Map<String, String> next, List<String> prefixes) {
+    /** Creates a page without common prefixes. */
+    public ListingPage(List<ListedKeyVersion> versions, Map<String, String> next) {
+        this(versions, next, List.of());
+    }
+
     /** Throws IllegalArgumentException if the document is not a complete listing. */
     public static ListingPage parse(XmlElement root) {
         boolean truncated = required(root, "IsTruncated").equals("true");
@@ -54,7 +61,12 @@ public record ListingPage(List<ListedKeyVersion> versions, Map<String, String> n
                 next.put("version-id-marker", version);
             }
         }
-        return new ListingPage(versions, next);
+        return new ListingPage(
+                versions,
+                next,
+                root.all("CommonPrefixes").stream()
+                        .map(one -> decode.apply(required(one, "Prefix")))
+                        .toList());
     }
 
     /** Returns the key whose versions may continue on the next page; empty if there is none. */

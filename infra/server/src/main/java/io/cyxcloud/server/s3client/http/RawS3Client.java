@@ -31,6 +31,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,7 @@ public final class RawS3Client implements AutoCloseable {
     private final URI endpoint;
     private final RequestSigner signer;
     private final HttpClient http;
+    private final Map<String, String> commonHeaders = new ConcurrentHashMap<>();
 
     private RawS3Client(URI endpoint, RequestSigner signer, @Nullable TrustOptions trust) {
         this.endpoint = endpoint;
@@ -112,6 +114,12 @@ public final class RawS3Client implements AutoCloseable {
                         .setMaxChunkSize(64 << 10)
                         .setMaxHeaderSize(128 << 10);
         return trust == null ? options : options.setTrustOptions(trust);
+    }
+
+    /** Adds a header to all later requests, and returns this client. */
+    public RawS3Client sending(String name, String value) {
+        commonHeaders.put(name, value);
+        return this;
     }
 
     /** Sends a request without a body. The caller must close the response. */
@@ -221,6 +229,7 @@ public final class RawS3Client implements AutoCloseable {
     private Exchange begin(S3Request request, String payloadHash) throws IOException {
         String target = request.target();
         Map<String, String> headers = new TreeMap<>(request.headers());
+        headers.putAll(commonHeaders);
         headers.put("host", endpoint.getAuthority());
         headers.putAll(
                 signer.sign(

@@ -2,8 +2,9 @@
 import {bytes, can, card, el, get, href, number, plural, post, refresh} from '../page.js';
 import {actions, button, confirm, dialog, empty, field, follow, heading, input, live, select, table} from '../ui.js';
 
-const MIB = 2 ** 20;
-const MODES = [['DRY_RUN', 'Dry run: find what cannot be copied'], ['COPY', 'Copy the difference'], ['VERIFY_CONTENT', 'Verify every byte']];
+export const MIB = 2 ** 20;
+const MODES = [['DRY_RUN', 'Dry run: find what cannot be copied'], ['COPY', 'Copy the difference'],
+  ['READ_THROUGH', 'Copy, and read through meanwhile'], ['VERIFY_CONTENT', 'Verify every byte']];
 
 export function migrations(container, {after}, signal) {
   const results = el('div');
@@ -15,7 +16,7 @@ export function migrations(container, {after}, signal) {
     }, signal)));
 }
 
-const rateField = rate => field('Limit in MiB/s', input('rate', {type: 'number', min: 0, step: 'any', value: rate / MIB}), '0 is no limit.');
+export const rateField = rate => field('Limit in MiB/s', input('rate', {type: 'number', min: 0, step: 'any', value: rate / MIB}), '0 is no limit.');
 const totalsText = (totals, verb) => `${plural(totals.versions, 'version')} ${verb} (${bytes(totals.bytes)}), ${plural(totals.problems, 'problem')}`;
 
 const findingsOf = (bucket, {totals, findings}) => [
@@ -28,21 +29,24 @@ const findingsOf = (bucket, {totals, findings}) => [
 const COLUMNS = [
   {title: 'Bucket', cell: ({bucket}) => el('a', {href: href('objects', {bucket})}, bucket)},
   {title: 'Source', cell: one => one.endpoint},
-  {title: 'State', cell: one => [one.state === 'RUNNING' && !one.active ? 'queued' : one.state.toLowerCase(), one.message && el('p', {class: 'quiet-text'}, one.message)]},
+  {title: 'State', cell: one => [one.state === 'RUNNING' && !one.active ? 'queued' : one.state.toLowerCase(), one.readThrough && ', reads through',
+    one.message && el('p', {class: 'quiet-text'}, one.message)]},
   {title: 'Keys', right: true, cell: one => number(one.summary.totals.keys)},
-  {title: 'Progress', cell: one => totalsText(one.summary.totals, 'copied') + (one.rate ? `, at most ${bytes(one.rate)}/s` : '')},
+  {title: 'Progress', cell: one => totalsText(one.summary.totals, one.mode === 'COPY' ? 'copied' : 'verified') + (one.rate ? `, at most ${bytes(one.rate)}/s` : '')},
   {title: 'Actions', unseen: true, cell: controls},
 ];
 
-function controls({bucket, state, rate}) {
+function controls({bucket, state, rate, readThrough}) {
   const update = change => post('migrations/update', {bucket, ...change}).then(refresh);
   const control = (label, work) => button(label, work, {'aria-label': `${label} ${bucket}`});
   return actions(
     control('Findings', async () => dialog({title: bucket, wide: true, content: findingsOf(bucket, (await get('migrations/show', {bucket})).summary)})),
+    can('detachMigration') && readThrough && state === 'FINISHED' && control('Detach', () => confirm({
+      title: `Detach ${bucket}?`, text: 'The source is no longer read. Verify the bucket first.', action: 'Detach', submit: () => post('migrations/detach', {bucket}).then(refresh)})),
     can('updateMigration') && ['RUNNING', 'PAUSED'].includes(state) && [
       state === 'PAUSED' ? control('Resume', () => update({state: 'RUNNING'})) : control('Pause', () => update({state: 'PAUSED'})),
       control('Limit', () => dialog({title: 'Limit the rate', action: 'Save', content: rateField(rate), submit: values => update({rate: Math.round(values.rate * MIB)})})),
-      control('Stop', () => confirm({title: `Stop migrating ${bucket}?`, text: 'The copied objects stay.', action: 'Stop', submit: () => update({state: 'CANCELLED'})})),
+      control('Stop', () => confirm({title: `Stop migrating ${bucket}?`, text: 'Only the copied objects stay.', action: 'Stop', submit: () => update({state: 'CANCELLED'})})),
     ]);
 }
 
@@ -55,7 +59,7 @@ async function begin(results, signal) {
       field('Source access key', input('accessKey', {required: true})),
       field('Source secret key', input('secret', {type: 'password', required: true, autocomplete: 'new-password'})),
       field('Buckets', input('buckets'), 'Separate names with commas. Leave it empty for all.'),
-      field('Step', select('mode', MODES), 'Copy only before applications write here: it brings back keys that they delete.'), rateField(0)],
+      field('Step', select('mode', MODES), 'Applications can use the buckets during the copy only if they read through.'), rateField(0)],
   });
   if (!chosen) return;
   const {buckets, mode, ...request} = chosen;
@@ -63,8 +67,8 @@ async function begin(results, signal) {
   results.replaceChildren(progress);
   for (const bucket of buckets) {
     try {
-      if (mode === 'COPY') {
-        await post('migrations/start', {...request, bucket});
+      if (mode === 'COPY' || mode === 'READ_THROUGH') {
+        await post('migrations/start', {...request, bucket, readThrough: mode === 'READ_THROUGH'});
       } else {
         const {result} = await follow(await post('migrations/check', {...request, bucket, mode}), progress, signal);
         results.append(card(`${bucket}: ${totalsText(result.totals, mode === 'DRY_RUN' ? 'to copy' : 'verified')}`, findingsOf(bucket, result)));

@@ -22,6 +22,7 @@ export function settings(container, {bucket}) {
   };
   container.replaceChildren(
     heading(`Settings of ${bucket}`, el('a', {class: 'button', href: href('objects', {bucket})}, 'Objects'),
+      can('listSnapshots') && el('a', {class: 'button', href: href('snapshots', {bucket})}, 'Snapshots'),
       el('a', {class: 'button', href: href('history', {bucket})}, 'History')),
     el('div', {class: 'tiles'}, part('Usage and quota', quota), part('Versioning', versioning), part('Object Lock', () => lock(bucket, reloadAll))),
     part('Policy', policy),

@@ -77,14 +77,14 @@ function momentControl(label, {firstMs, nowMs}, onChange) {
   }});
 }
 
-const badge = change => el('span', {class: 'badge ' + BADGES[change]}, change);
+export const badge = change => el('span', {class: 'badge ' + BADGES[change]}, change);
 
 const download = (bucket, key, asOf, state) => (state
   ? el('a', {href: s3Url({bucket, key, query: {asOf}}), 'aria-label': `${bytes(state.sizeBytes)}: download ${key} as of ${time(asOf)}`}, bytes(state.sizeBytes))
   : 'none');
 
 /** Returns a table that grows on request. `load` takes a cursor, and returns rows and the next cursor. */
-async function paged(columns, load) {
+export async function paged(columns, load) {
   const element = el('div');
   const rows = [];
   let cursor;
@@ -126,7 +126,7 @@ function revisions(view, key) {
   ], next => get('history/key', {bucket, key, fromMs, toMs: next ?? toMs}, signal).then(page => [page.revisions, page.nextToMs]));
 }
 
-function steps(label, count, first) {
+export function steps(label, count, first) {
   return count ? el('div', {}, el('p', {}, `${plural(count, 'key')} ${label}${count > first.length ? `; the first ${first.length} are shown` : ''}.`),
     table('Keys ' + label, [{title: 'Key', cell: one => one.key}, {title: 'Action', cell: one => one.action + (one.detail && ': ' + one.detail)}], first)) : '';
 }

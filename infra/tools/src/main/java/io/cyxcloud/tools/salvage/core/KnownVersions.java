@@ -42,6 +42,12 @@ public final class KnownVersions {
         remaining.stream().flatMap(KnownVersions::keys).forEach(spared::add);
     }
 
+    /** Adds an existing small version that the metadata names, whatever its labels say. */
+    public void addShared(WrappedKey key) {
+        inline.add(key.noncePrefix());
+        spared.add(key.noncePrefix());
+    }
+
     /** Returns whether a pack entry is only a copy of an inline version. */
     public boolean isInline(WrappedKey key) {
         return inline.contains(key.noncePrefix());

@@ -8,6 +8,8 @@ import io.cyxcloud.events.query.MetadataQuery.FindBucketOutcome;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataQuery.FindChunkCounts;
 import io.cyxcloud.events.query.MetadataQuery.FindChunks;
+import io.cyxcloud.events.query.MetadataQuery.FindCloneSpace;
+import io.cyxcloud.events.query.MetadataQuery.FindClones;
 import io.cyxcloud.events.query.MetadataQuery.FindDigest;
 import io.cyxcloud.events.query.MetadataQuery.FindEntities;
 import io.cyxcloud.events.query.MetadataQuery.FindErasures;
@@ -25,7 +27,9 @@ import io.cyxcloud.events.query.MetadataQuery.FindRemnants;
 import io.cyxcloud.events.query.MetadataQuery.FindSetting;
 import io.cyxcloud.events.query.MetadataQuery.FindSharedErasures;
 import io.cyxcloud.events.query.MetadataQuery.FindStoredSize;
+import io.cyxcloud.events.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.events.query.MetadataQuery.FindUsers;
+import io.cyxcloud.events.query.MetadataQuery.ListClaims;
 import io.cyxcloud.events.query.MetadataQuery.ListObjects;
 import io.cyxcloud.events.query.MetadataQuery.ListObjectsAsOf;
 import io.cyxcloud.events.query.MetadataQuery.ListUploads;
@@ -124,6 +128,10 @@ final class InstanceClient implements AutoCloseable {
                     ListUploads _,
                     FindParts _,
                     FindAnnotations _,
+                    FindClones _,
+                    FindCloneSpace _,
+                    ListClaims _,
+                    FindUnreplicated _,
                     FindKeyUses _,
                     FindBuckets _,
                     FindUsers _,

@@ -63,7 +63,10 @@ public final class ListingPages {
         page.entries().forEach(entry -> items.add(item(entry)));
         page.commonPrefixes().forEach(prefix -> items.add(new Item<>(prefix, null, null)));
         items.sort(Item::compareTo);
-        return new Listing<>(items, page.truncated());
+        return new Listing<>(
+                items,
+                page.truncated(),
+                page.truncated() && page.nextVersionMarker() == null ? page.nextKeyMarker() : null);
     }
 
     /** Returns the listing item for a version. Versions of one key sort newest first. */
@@ -79,8 +82,8 @@ public final class ListingPages {
                 entries(listing),
                 prefixes(listing),
                 listing.truncated(),
-                last.key(),
-                entry == null ? null : entry.position());
+                listing.continuationKey(),
+                entry == null || listing.scannedUpTo() != null ? null : entry.position());
     }
 
     private static <T> List<T> entries(Listing<T> listing) {

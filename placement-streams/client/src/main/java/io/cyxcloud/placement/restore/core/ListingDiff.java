@@ -4,6 +4,7 @@ import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.placement.listing.core.Listing;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class ListingDiff implements Iterator<KeyChange> {
     private final Iterator<ListedObject> past;
     private final Iterator<ListedObject> present;
-    private final long timeMs;
+    private final BiPredicate<ListedObject, ListedObject> isUnchanged;
     private @Nullable ListedObject pastHead;
     private @Nullable ListedObject presentHead;
     private @Nullable KeyChange next;
@@ -28,9 +29,21 @@ public final class ListingDiff implements Iterator<KeyChange> {
      * @param timeMs the log time of the past listing, Unix ms
      */
     public ListingDiff(Iterator<ListedObject> past, Iterator<ListedObject> present, long timeMs) {
+        this(past, present, (_, now) -> now.sinceMs() <= timeMs);
+    }
+
+    /** Starts the comparison of a snapshot with its bucket, or with another snapshot of it. */
+    public ListingDiff(Iterator<ListedObject> past, Iterator<ListedObject> present) {
+        this(past, present, ListedObject::equals);
+    }
+
+    private ListingDiff(
+            Iterator<ListedObject> past,
+            Iterator<ListedObject> present,
+            BiPredicate<ListedObject, ListedObject> isUnchanged) {
         this.past = past;
         this.present = present;
-        this.timeMs = timeMs;
+        this.isUnchanged = isUnchanged;
         this.pastHead = nextOrNull(past);
         this.presentHead = nextOrNull(present);
     }
@@ -81,7 +94,9 @@ public final class ListingDiff implements Iterator<KeyChange> {
         if (presentEntry != null && order > 0) {
             return new KeyChange.Added(presentEntry);
         }
-        return pastEntry == null || presentEntry == null || presentEntry.sinceMs() <= timeMs
+        return pastEntry == null
+                        || presentEntry == null
+                        || isUnchanged.test(pastEntry, presentEntry)
                 ? null
                 : new KeyChange.Overwritten(pastEntry, presentEntry);
     }

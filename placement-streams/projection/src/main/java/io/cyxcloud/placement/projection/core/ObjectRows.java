@@ -11,9 +11,11 @@ import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
+import io.cyxcloud.events.object.ObjectEvent.CloneChanged;
 import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.EncryptionUpdated;
+import io.cyxcloud.events.object.ObjectEvent.KeyClaimed;
 import io.cyxcloud.events.object.ObjectEvent.KeysRewrapped;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
@@ -24,6 +26,7 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
+import io.cyxcloud.events.object.ObjectEvent.ReplicationRecorded;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
@@ -35,6 +38,7 @@ import io.cyxcloud.events.value.Retention;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
 import io.cyxcloud.placement.projection.core.Column.Cell;
@@ -100,6 +104,16 @@ final class ObjectRows {
                             Tables.STREAMS.is(streams(moved.body())));
                 }
             }
+            case ReplicationRecorded recorded -> {
+                VersionName original = recorded.state().replicaOf();
+                if (original != null) {
+                    out.update(
+                            Tables.OBJECTS,
+                            id(recorded.bucket(), recorded.key()),
+                            Tables.SEQUENCE.is(recorded.version().sequence()),
+                            Tables.VERSION_ID.is(original.text()));
+                }
+            }
             case KeysRewrapped _, EncryptionUpdated _, AnnotationsChanged _ -> {}
             case UploadStarted started ->
                     out.put(
@@ -119,7 +133,12 @@ final class ObjectRows {
                             Tables.STREAMS.is(streams(new Streamed(committed.part().streams()))));
             case UploadCompleted completed -> deleteUpload(completed.upload(), out);
             case UploadAborted aborted -> deleteUpload(aborted.upload(), out);
-            case ObjectErased _, BucketFenced _, BucketUnfenced _, BucketRulesApplied _ -> {}
+            case ObjectErased _,
+                    BucketFenced _,
+                    BucketUnfenced _,
+                    CloneChanged _,
+                    KeyClaimed _,
+                    BucketRulesApplied _ -> {}
         }
     }
 

@@ -174,20 +174,33 @@ public final class BucketDecider {
             return accepted(row, configured);
         }
         BucketRules current = row.rules();
-        return accepted(
-                row,
-                configured,
-                rulesChanged(
-                        row,
-                        configure.commandId(),
+        boolean replicated =
+                configure.setting() == BucketSetting.REPLICATION
+                        ? document != null
+                        : current.replicated();
+        if (replicated && current.versioning() != BucketVersioning.ENABLED) {
+            return rejected(
+                    Rejection.INVALID_BUCKET_STATE,
+                    "versioning must be enabled on the bucket to replicate it");
+        }
+        var next =
+                new BucketRules(
+                        current.revision() + 1,
                         current.versioning(),
                         current.objectLock(),
                         current.defaultRetention(),
-                        configure.atMs()));
+                        replicated);
+        return accepted(
+                row,
+                configured,
+                new BucketRulesChanged(
+                        configure.commandId(), row.name(), row.bucket(), next, configure.atMs()));
     }
 
     private static boolean isBroadcastToObjectPartitions(BucketSetting setting) {
-        return setting == BucketSetting.LIFECYCLE || setting == BucketSetting.NOTIFICATION;
+        return setting == BucketSetting.LIFECYCLE
+                || setting == BucketSetting.NOTIFICATION
+                || setting == BucketSetting.REPLICATION;
     }
 
     private static Decision<BucketEvent, BucketReply> setVersioning(
@@ -195,6 +208,11 @@ public final class BucketDecider {
         BucketRules current = row.rules();
         if (set.versioning() == current.versioning()) {
             return Decision.reply(new BucketDone(row));
+        }
+        if (current.replicated()) {
+            return rejected(
+                    Rejection.INVALID_BUCKET_STATE,
+                    "versioning cannot be changed while the bucket has a replication configuration");
         }
         return switch (set.versioning()) {
             case UNVERSIONED ->
@@ -269,7 +287,11 @@ public final class BucketDecider {
                 row.name(),
                 row.bucket(),
                 new BucketRules(
-                        row.rules().revision() + 1, versioning, objectLock, defaultRetention),
+                        row.rules().revision() + 1,
+                        versioning,
+                        objectLock,
+                        defaultRetention,
+                        row.rules().replicated()),
                 atMs);
     }
 

@@ -100,6 +100,31 @@ public final class ErasureDecider {
                 .orElseGet(() -> erased(erase, toDelete, withAnnotations(state, erased), logMs));
     }
 
+    /**
+     * Returns the events that erase some retained objects, and all of the key's that no clone needs
+     * any more. Their locks are only a record of the source's.
+     */
+    public static List<ObjectEvent> eraseRetained(
+            ObjectState state, EraseObject erase, Set<VersionId> named, long logMs) {
+        KeyHistory history = state.history();
+        List<ObjectRow> live = liveObjects(state);
+        Set<VersionId> erased =
+                ids(
+                        Stream.concat(
+                                history.rows().stream(),
+                                history.removed().stream().map(RemovedRow::row)));
+        erased.removeAll(ids(live.stream()));
+        erased.addAll(named);
+        return erased.isEmpty() && history.discardedStreams().isEmpty()
+                ? List.of()
+                : erased(
+                                erase,
+                                live.stream().filter(row -> named.contains(row.id())).toList(),
+                                withAnnotations(state, erased),
+                                logMs)
+                        .events();
+    }
+
     private static Decision<ObjectEvent, ObjectReply> erased(
             EraseObject erase, List<ObjectRow> toDelete, Set<VersionId> erased, long logMs) {
         List<ObjectEvent> events = new ArrayList<>();

@@ -11,6 +11,7 @@ import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.events.state.MarkerRow;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.VersionRow;
+import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.lifecycle.core.Expirations;
 import io.cyxcloud.placement.runtime.core.Decision;
@@ -87,6 +88,13 @@ final class ExpiryDecider {
 
     private static Decision<ObjectEvent, ObjectReply> delete(
             ObjectState state, ExpireVersion expire, @Nullable VersionName name, long logMs) {
+        VersionRow version = name == null ? null : state.find(name);
+        // As in S3, a version outlasts an outage of the replication's target.
+        if (version != null
+                && state.rules().replicated()
+                && ReplicationState.orNone(version.replication()).isQueued()) {
+            return noChange();
+        }
         return VersionDecider.decide(
                 state,
                 new DeleteObject(

@@ -6,16 +6,19 @@ import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AbortUpload;
 import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
+import io.cyxcloud.events.object.ObjectCommand.ClaimKey;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
 import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
 import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
 import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
+import io.cyxcloud.events.object.ObjectCommand.ForClone;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
+import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectCommand.UnfenceBucket;
@@ -23,6 +26,7 @@ import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
+import io.cyxcloud.events.object.ObjectEvent.KeyClaimed;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition;
@@ -38,6 +42,7 @@ import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.RecordCopy;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.lifecycle.core.Expirations;
@@ -92,7 +97,11 @@ public final class ObjectDecider {
                             : Decision.reply(new ObjectAccepted());
             case IdleTick _, TrimHistory _, AdvancePurge _, ConfirmTime _ ->
                     Decision.reply(new ObjectAccepted());
-            case ForKey forKey -> decideForKey(state, forKey, logMs);
+            case ForClone _ ->
+                    throw new IllegalArgumentException("CloneDecider decides " + command);
+            case ForKey forKey ->
+                    ReplicationDecider.placeReplica(
+                            state, forKey, decideForKey(state, forKey, logMs));
         };
     }
 
@@ -115,6 +124,13 @@ public final class ObjectDecider {
         }
         return switch (command) {
             case CommitObject commit -> commit(state, commit, logMs);
+            case ClaimKey claim ->
+                    Decision.of(
+                            new ObjectAccepted(),
+                            new KeyClaimed(claim.bucket(), claim.key(), RequestOrigin.UNKNOWN));
+            // It has become a CommitObject if the snapshot has the key.
+            case RestoreFromSnapshot _ ->
+                    rejected(Rejection.NO_SUCH_VERSION, "the snapshot no longer has the key");
             case StartUpload start -> UploadDecider.start(state, start);
             case CommitPart part -> UploadDecider.commitPart(state, part);
             case CompleteUpload complete -> UploadDecider.complete(state, complete, logMs);
@@ -173,9 +189,15 @@ public final class ObjectDecider {
     /** Applies the bucket's default retention to a new version, or the ETag to an imported one. */
     static ObjectVersion asStored(
             ObjectState state, ObjectVersion version, WriteCondition condition) {
-        if (condition instanceof WriteCondition.Imported(_, _, String etag)) {
-            return etag == null ? version : RecordCopy.with(version, "etag", etag);
+        if (condition instanceof WriteCondition.Imported(_, _, String etag, var replica)) {
+            ObjectVersion imported =
+                    etag == null ? version : RecordCopy.with(version, "etag", etag);
+            return replica == null ? imported : withDefaultRetention(state, imported);
         }
+        return withDefaultRetention(state, version);
+    }
+
+    private static ObjectVersion withDefaultRetention(ObjectState state, ObjectVersion version) {
         DefaultRetention byDefault = state.rules().defaultRetention();
         return byDefault == null || version.retention() != null
                 ? version
@@ -195,7 +217,7 @@ public final class ObjectDecider {
                 key,
                 version,
                 fromUpload,
-                state.nextSequence(),
+                state.nextSequence(version.modifiedMs(), version.id()),
                 writesNullVersion(state));
     }
 

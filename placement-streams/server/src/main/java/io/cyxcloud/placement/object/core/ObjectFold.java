@@ -9,9 +9,11 @@ import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
+import io.cyxcloud.events.object.ObjectEvent.CloneChanged;
 import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.EncryptionUpdated;
+import io.cyxcloud.events.object.ObjectEvent.KeyClaimed;
 import io.cyxcloud.events.object.ObjectEvent.KeysRewrapped;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
@@ -22,6 +24,7 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
+import io.cyxcloud.events.object.ObjectEvent.ReplicationRecorded;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
@@ -34,10 +37,14 @@ import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.UploadRow;
 import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.RecordCopy;
+import io.cyxcloud.events.value.ReplicationState;
+import io.cyxcloud.events.value.ReplicationStatus;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.WrappedKey;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +64,7 @@ public final class ObjectFold {
     private ObjectFold() {}
 
     public static ObjectState apply(ObjectState state, ObjectEvent event) {
-        ObjectState after = applyToRows(state, event);
+        ObjectState after = markPending(applyToRows(state, event), event);
         return state.writeCount() > 0 && !Objects.equals(currentId(state), currentId(after))
                 ? after.withWriteCount(state.writeCount() + 1)
                 : after;
@@ -139,6 +146,9 @@ public final class ObjectFold {
             }
             case UploadCompleted _, UploadAborted _ -> state.withUpload(null, new TreeMap<>());
             case BucketFenced encrypted -> state.withFence(new FenceRow(encrypted.deletion()));
+            case CloneChanged _, KeyClaimed _ -> state; // They have tables of their own.
+            case ReplicationRecorded recorded ->
+                    updateReplication(state, recorded.version().sequence(), _ -> recorded.state());
             case BucketUnfenced _ -> state.withFence(null);
             case BucketRulesApplied applied ->
                     state.withRules(
@@ -176,14 +186,14 @@ public final class ObjectFold {
     }
 
     private static ObjectState committed(ObjectState state, ObjectCommitted event) {
-        return state.withVersions(
+        return withAdded(
+                state,
                 new ObjectRow(
                         event.version(),
                         event.commandId(),
                         event.fromUpload(),
                         event.sequence(),
-                        event.nullVersion()),
-                survivingVersions(state, event.sequence(), event.nullVersion()));
+                        event.nullVersion()));
     }
 
     /** Removes the annotations of the versions that an event removed. */
@@ -230,28 +240,62 @@ public final class ObjectFold {
     }
 
     private static ObjectState markerCreated(ObjectState state, DeleteMarkerCreated event) {
-        SortedMap<Long, VersionRow> older =
-                survivingVersions(state, event.sequence(), event.nullVersion());
-        older.put(
-                event.sequence(),
+        return withAdded(
+                state,
                 new MarkerRow(
                         event.version(),
                         event.sequence(),
                         event.nullVersion(),
                         event.atMs(),
                         event.commandId()));
-        return state.withVersions(null, older);
     }
 
-    /** Returns the versions that remain as noncurrent versions after a new version is written. */
-    private static SortedMap<Long, VersionRow> survivingVersions(
-            ObjectState state, long sequence, boolean asNullVersion) {
-        List<VersionRow> remaining = new ArrayList<>(state.versions());
-        remaining.removeIf(version -> asNullVersion && version.nullVersion());
-        if (remaining.stream().anyMatch(version -> version.sequence() >= sequence)) {
-            throw new IllegalStateException("version " + sequence + " is not the newest");
+    /** Adds a version. It is the newest, unless it is a replica. */
+    private static ObjectState withAdded(ObjectState state, VersionRow added) {
+        List<VersionRow> versions = state.versions();
+        versions.removeIf(version -> added.nullVersion() && version.nullVersion());
+        if (versions.stream().anyMatch(version -> version.sequence() == added.sequence())) {
+            throw new IllegalStateException("version " + added.sequence() + " already exists");
         }
-        return ObjectState.newestFirst(remaining);
+        versions.add(added);
+        versions.sort(Comparator.comparingLong(VersionRow::sequence).reversed());
+        return withOrderedVersions(state, versions);
+    }
+
+    /** Marks the version that an event wrote or changed for replication. */
+    private static ObjectState markPending(ObjectState state, ObjectEvent event) {
+        long sequence =
+                switch (event) {
+                    case ObjectCommitted of -> state.rules().replicated() ? of.sequence() : -1;
+                    case DeleteMarkerCreated of -> state.rules().replicated() ? of.sequence() : -1;
+                    case ObjectTagged of -> of.sequence();
+                    case ObjectRetentionSet of -> of.sequence();
+                    case ObjectLegalHoldSet of -> of.sequence();
+                    default -> -1;
+                };
+        return sequence < 0
+                ? state
+                : updateReplication(
+                        state,
+                        sequence,
+                        known ->
+                                known.status() == ReplicationStatus.REPLICA
+                                                || (!state.rules().replicated()
+                                                        && known.equals(ReplicationState.NONE))
+                                        ? known
+                                        : known.with(
+                                                ReplicationStatus.PENDING, known.revision() + 1));
+    }
+
+    private static ObjectState updateReplication(
+            ObjectState state, long sequence, UnaryOperator<ReplicationState> change) {
+        List<VersionRow> versions = state.versions();
+        versions.replaceAll(row -> {
+            ReplicationState known = ReplicationState.orNone(row.replication());
+            ReplicationState next = row.sequence() == sequence ? change.apply(known) : known;
+            return next.equals(known) ? row : RecordCopy.with(row, "replication", next);
+        });
+        return withOrderedVersions(state, versions);
     }
 
     private static ObjectState removeVersion(

@@ -130,11 +130,23 @@ public record ObjectState(
         return null;
     }
 
-    /** Returns the sequence number for the next version. */
-    long nextSequence() {
+    /** Returns the loaded object with an id, or null. */
+    @Nullable ObjectRow objectWithId(VersionId id) {
+        for (VersionRow version : versions()) {
+            if (version instanceof ObjectRow object && object.id().equals(id)) {
+                return object;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the sequence number for a new version, which has a time in Unix ms. */
+    long nextSequence(long modifiedMs, VersionId id) {
         VersionRow newest = newest();
         // A bucket that was never versioned keeps a key's only version at sequence 0.
-        return !rules.isVersioned() ? 0 : newest == null ? 1 : newest.sequence() + 1;
+        return !rules.isVersioned()
+                ? 0
+                : VersionSequences.after(newest == null ? 0 : newest.sequence(), modifiedMs, id);
     }
 
     /** Returns the version's client-visible name, or null if the bucket was never versioned. */

@@ -11,13 +11,17 @@ final class SliceBudget {
     private static final int MANIFEST_BYTES = 132;
     private static final int SLICE_BYTES = 28;
     private static final int ETAG_BYTES = 16;
+
+    /** The slice that each part gets when a snapshot or a fork shares the object. */
+    private static final int SHARED_BYTES = 9;
+
     private static final int ATTRIBUTES_BYTES = 100_000;
 
     /** What 10,000 uploaded parts without checksums leave of the record: about 1 MB. */
     private static final int SPARE_BYTES =
             Topics.RECORD_BYTES_MAX
                     - ATTRIBUTES_BYTES
-                    - UploadPart.NUMBER_MAX * (MANIFEST_BYTES + ETAG_BYTES);
+                    - UploadPart.NUMBER_MAX * (MANIFEST_BYTES + ETAG_BYTES + SHARED_BYTES);
 
     private SliceBudget() {}
 

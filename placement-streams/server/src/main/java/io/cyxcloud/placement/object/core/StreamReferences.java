@@ -9,9 +9,11 @@ import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
 import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
+import io.cyxcloud.events.object.ObjectEvent.CloneChanged;
 import io.cyxcloud.events.object.ObjectEvent.DataRelocated;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.EncryptionUpdated;
+import io.cyxcloud.events.object.ObjectEvent.KeyClaimed;
 import io.cyxcloud.events.object.ObjectEvent.KeysRewrapped;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
@@ -22,6 +24,7 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTransitioned;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
+import io.cyxcloud.events.object.ObjectEvent.ReplicationRecorded;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
@@ -88,7 +91,8 @@ public final class StreamReferences {
             switch (event) {
                 case ObjectCommitted committed -> {
                     PackReferences.commit(committed, position, derived);
-                    if (committed.fromUpload() == null) {
+                    // A multipart object that a clone shares has no upload to inherit from.
+                    if (committed.fromUpload() == null || state.upload() == null) {
                         reference(
                                 new ObjectName(committed.bucket(), committed.key()),
                                 OwnerId.of(committed.version().id()),
@@ -113,7 +117,11 @@ public final class StreamReferences {
                 }
                 case UploadCompleted completed ->
                         releaseParts(
-                                completed.upload(), parts, holdsOf(state.row()), position, derived);
+                                completed.upload(),
+                                parts,
+                                holdsOf(state.objectWithId(completed.version())),
+                                position,
+                                derived);
                 case AnnotationsChanged changed -> referenceAnnotations(changed, position, derived);
                 case UploadAborted aborted ->
                         releaseParts(aborted.upload(), parts, Set.of(), position, derived);
@@ -138,6 +146,9 @@ public final class StreamReferences {
                         UploadStarted _,
                         BucketFenced _,
                         BucketUnfenced _,
+                        CloneChanged _,
+                        KeyClaimed _,
+                        ReplicationRecorded _,
                         BucketRulesApplied _ -> {}
             }
             state = after;

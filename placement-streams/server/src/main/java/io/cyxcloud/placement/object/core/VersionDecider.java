@@ -6,6 +6,7 @@ import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
 import io.cyxcloud.events.object.ObjectCommand.PutAnnotation;
+import io.cyxcloud.events.object.ObjectCommand.RecordReplication;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectAcl;
@@ -71,6 +72,7 @@ final class VersionDecider {
                             delete,
                             delete.expectedVersion(),
                             row -> AnnotationDecider.delete(state, row, delete, logMs));
+            case RecordReplication outcome -> ReplicationDecider.record(state, outcome);
             case TagObject tag -> tag(state, tag);
             case SetObjectRetention retain -> retain(state, retain, logMs);
             case SetObjectLegalHold hold -> hold(state, hold);
@@ -102,7 +104,7 @@ final class VersionDecider {
             return Decision.reply(rejection.get());
         }
         VersionId id = new VersionId(delete.commandId().value());
-        long sequence = state.nextSequence();
+        long sequence = state.nextSequence(delete.atMs(), id);
         boolean asNull = ObjectDecider.writesNullVersion(state);
         return Decision.of(
                 new ObjectAccepted(

@@ -27,7 +27,9 @@ public final class WritePreconditions {
             @Nullable VersionRow version, WriteCondition condition) {
         ObjectRow row = version instanceof ObjectRow object ? object : null;
         return switch (condition) {
-            case WriteCondition.Imported(var after, String afterEtag, _) -> {
+            case WriteCondition.Imported imported when imported.replica() != null ->
+                    Optional.empty();
+            case WriteCondition.Imported(var after, String afterEtag, _, _) -> {
                 boolean follows =
                         after == null
                                 ? version == null

@@ -1,7 +1,7 @@
-package io.cyxcloud.server.migration.core;
+package io.cyxcloud.server.background.core;
 
-/** The state of a migration. A finished one may have reported problems. */
-public enum MigrationState {
+/** The state of a migration or a restore. A finished one may have reported problems. */
+public enum JobState {
     RUNNING,
     PAUSED,
     FINISHED,

@@ -1,0 +1,140 @@
+"""Replicates a server to MinIO and to a second server, while each of the three is killed."""
+
+import os
+import random
+import time
+
+from clientchecks.harness import CYXCLOUD, check, require, require_equal, run
+from clientchecks.system.stores import ROOT, SECRET, Store, eventually, repeating
+
+KEYS = ["a", "b/c", "d e+ü"]
+
+
+def replication_checks(boto3, primary, work):
+    with Store(boto3, "cyxcloud", work) as standby, Store(boto3, "minio", work) as minio:
+        test = Replication(primary, standby, minio)
+        check("replication: existing versions, tags and locks", test.existing)
+        check("replication: kills of all sides, failover and failback", test.kills)
+        check("replication: a resync keeps the newest version current", test.resync)
+        standby.kill()
+
+
+def cli(store, *arguments):
+    env = {"AWS_ACCESS_KEY_ID": ROOT, "AWS_SECRET_ACCESS_KEY": SECRET}
+    return run(CYXCLOUD, "replication", *arguments, "--endpoint", store.endpoint, env=env)
+
+
+def recovery_points(store):
+    return {one["bucket"]: one["recoveryPointMs"] for one in store.admin("replication")["targets"]}
+
+
+def catch_up(store):
+    now_ms = time.time() * 1000
+    eventually(lambda: require(min(recovery_points(store).values()) > now_ms, f"{store.admin('replication')}"))
+
+
+def versions(store, bucket, *fields):
+    pages = list(store.s3.get_paginator("list_object_versions").paginate(Bucket=bucket))
+    entries = [one for kind in ("Versions", "DeleteMarkers") for page in pages for one in page.get(kind, [])]
+    return [[one.get(name) for name in ("Key", "ETag", "IsLatest", *fields)] for one in entries]
+
+
+class Replication:
+    def __init__(self, primary, standby, minio):
+        self.primary, self.standby, self.minio = primary, standby, minio
+        self.targets = {"to-standby": standby, "to-minio": minio}
+        self.acknowledged = []
+        self.audited = 0
+
+    def existing(self):
+        s3 = self.primary.s3
+        for bucket, target in self.targets.items():
+            target.start()
+            for store in (self.primary, target):
+                eventually(lambda: store.s3.create_bucket(Bucket=bucket, ObjectLockEnabledForBucket=True))
+            s3.delete_object(Bucket=bucket, Key=KEYS[0])
+            where = {"Bucket": bucket, "Key": "existing"}
+            first = s3.put_object(Body=b"1", Metadata={"colour": "blue"}, ObjectLockLegalHoldStatus="ON", **where)
+            s3.delete_object(**where)
+            upload = where | {"UploadId": s3.create_multipart_upload(**where)["UploadId"]}
+            part = s3.upload_part(PartNumber=1, Body=os.urandom(2 << 20), **upload)
+            s3.complete_multipart_upload(MultipartUpload={"Parts": [{"PartNumber": 1, "ETag": part["ETag"]}]}, **upload)
+            cli(self.primary, "add", bucket, "--target-endpoint", target.endpoint)
+            catch_up(self.primary)
+            where["VersionId"] = first["VersionId"]
+            s3.put_object_tagging(Tagging={"TagSet": [{"Key": "later", "Value": "1"}]}, **where)
+            s3.put_object_retention(Retention={"Mode": "GOVERNANCE", "RetainUntilDate": "2100-01-01"}, **where)
+        cli(self.standby, "add", "to-standby", "--target-endpoint", self.primary.endpoint)
+        self.require_converged()
+        for bucket, target in self.targets.items():
+            # The properties after the ETag and the time.
+            histories = (store.history(bucket, "existing")[0] for store in (target, self.primary))
+            require_equal(*([(content, tags, more[2:]) for content, tags, more in one] for one in histories))
+
+    def require_converged(self):
+        catch_up(self.primary)
+        catch_up(self.standby)
+        for bucket, target in self.targets.items():
+            fields = ("VersionId", "LastModified") if target is self.standby else ()
+            both = [versions(store, bucket, *fields) for store in (target, self.primary)]
+            if target is self.minio:  # It omits a marker that hides nothing, which the writer can create.
+                both = [[one for one in listed if one[1] or one[0] not in KEYS] for listed in both]
+            require_equal(*both)
+
+    def write(self, chance):
+        where = {"Bucket": chance.choice(list(self.targets)), "Key": chance.choice(KEYS)}
+        size = chance.choice([20, 20, 100_000])
+        if chance.randrange(5) == 0:
+            eventually(lambda: self.primary.s3.delete_object(**where))
+        etag = eventually(lambda: self.primary.s3.put_object(Body=os.urandom(size), **where))["ETag"]
+        self.acknowledged.append((time.time() * 1000, where["Bucket"], etag))
+
+    def audit(self):
+        """Checks that each target has every write from before its recovery point."""
+        for bucket, point_ms in eventually(lambda: recovery_points(self.primary)).items():
+            due = {etag for at_ms, name, etag in list(self.acknowledged) if name == bucket and at_ms < point_ms}
+            require_equal(due - {etag for _, etag in eventually(lambda: self.targets[bucket].etags(bucket))}, set())
+            self.audited += len(due)
+
+    def await_writes(self):
+        count = len(self.acknowledged) + 20
+        eventually(lambda: require(len(self.acknowledged) > count, "the writer is stuck"))
+
+    def kills(self):
+        seed = random.getrandbits(32)
+        print(f"     seed {seed}", flush=True)
+        chance = random.Random(seed)
+        with repeating(lambda: self.write(chance), self.audit):
+            self.await_writes()
+            self.minio.kill()
+            self.standby.kill()
+            first_missing = len(self.acknowledged) + 1
+            self.await_writes()
+            points = recovery_points(self.primary)
+            require(all(0 < points[name] <= at for at, name, _ in self.acknowledged[first_missing:]), f"{points}")
+            self.minio.start()
+            self.await_writes()
+            self.primary.kill()
+            self.standby.start()
+            # After the failover, both sides have versions of these keys that the other lacks.
+            for key in KEYS:
+                eventually(lambda: self.standby.s3.put_object(Bucket="to-standby", Key=key, Body=b"after the failover"))
+            self.primary.start()
+            self.await_writes()
+            cli(self.standby, "wait", "to-standby")
+        self.require_converged()
+        require(self.audited > 0, "no recovery point was checked")
+
+    def resync(self):
+        s3, where = self.primary.s3, {"Bucket": "to-minio", "Key": "lost"}
+        old, new = (s3.put_object(Body=body, **where)["ETag"] for body in (b"old", b"new"))
+        catch_up(self.primary)
+        listed = self.minio.s3.list_object_versions(Bucket="to-minio", Prefix="lost")["Versions"]
+        self.minio.s3.delete_object(VersionId=listed[1]["VersionId"], **where)
+        others = [one for one in versions(self.minio, "to-minio") if one[0] != "lost"]
+        cli(self.primary, "resync", "to-minio")
+        catch_up(self.primary)
+        require_equal([etag for key, etag in self.minio.etags("to-minio") if key == "lost"], [new, old, new])
+        require_equal([one for one in versions(self.minio, "to-minio") if one[0] != "lost"], others)
+        for bucket in self.targets:
+            self.primary.admin("replication/remove", bucket=bucket)

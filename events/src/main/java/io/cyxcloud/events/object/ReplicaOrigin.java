@@ -1,0 +1,11 @@
+package io.cyxcloud.events.object;
+
+import io.cyxcloud.events.value.VersionName;
+
+/**
+ * The version in another bucket that a replica stands for.
+ *
+ * @param sequence its position among the versions of the key
+ * @param name its S3 version id
+ */
+public record ReplicaOrigin(long sequence, VersionName name) {}

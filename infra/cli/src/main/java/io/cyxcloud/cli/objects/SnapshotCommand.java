@@ -1,0 +1,418 @@
+package io.cyxcloud.cli.objects;
+
+import io.cyxcloud.cli.options.AdminOptions;
+import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.server.admin.api.AdminClient;
+import io.cyxcloud.server.admin.api.Documents;
+import io.cyxcloud.server.admin.history.HistoryApi;
+import io.cyxcloud.server.admin.snapshot.SnapshotApi;
+import io.cyxcloud.server.background.core.JobState;
+import io.cyxcloud.server.config.ConfigValue;
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.snapshot.SnapshotSchedule;
+import io.cyxcloud.server.status.StatusReport;
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Manages the snapshots of a bucket. */
+@Command(
+        name = "snapshot",
+        description = "Keep a bucket's objects as they are now, without copying them.",
+        synopsisSubcommandLabel = "COMMAND",
+        footer = {
+            "Examples:",
+            "  cyxcloud bucket snapshot create photos before-cleanup",
+            "  cyxcloud ls s3://photos--at--before-cleanup",
+            "  cyxcloud bucket snapshot schedule photos --every 1d --keep 30 --lock 7d"
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the field
+public final class SnapshotCommand {
+    private static final String UNTIL =
+            "Prevent deletion and erasure until this time (ISO-8601), even by root. This cannot be undone.";
+    private static final int BUCKET_CHARS_MAX = 63;
+    private static final String RATE = "Keys to change per second. 0 is no limit.";
+    private static final Duration POLL = Duration.ofMillis(500);
+
+    @Spec private CommandSpec spec;
+
+    @Command(name = "create", description = "Take a snapshot.")
+    void create(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
+                    String bucket,
+            @Parameters(index = "1", paramLabel = "SNAPSHOT", description = "Snapshot name.")
+                    String name,
+            @Option(names = "--lock-until", paramLabel = "T", description = UNTIL)
+                    @Nullable String until)
+            throws IOException, InterruptedException {
+        String alias =
+                admin.call(
+                                SnapshotApi.CREATE,
+                                new SnapshotApi.SnapshotRequest(
+                                        bucket, name, until == null ? 0 : lockEndMs(until)))
+                        .alias();
+        print("created; S3 clients can read it as the bucket " + alias);
+        if (alias.length() > BUCKET_CHARS_MAX) {
+            print(
+                    "some clients reject a name of more than 63 characters; give them a fork instead");
+        }
+    }
+
+    @Command(name = "lock", description = "Lock a snapshot, or extend its lock.")
+    void lock(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
+                    String bucket,
+            @Parameters(index = "1", paramLabel = "SNAPSHOT", description = "Snapshot name.")
+                    String name,
+            @Option(names = "--until", required = true, paramLabel = "T", description = UNTIL)
+                    String until)
+            throws IOException, InterruptedException {
+        long untilMs = lockEndMs(until);
+        var _ =
+                admin.call(
+                        SnapshotApi.LOCK, new SnapshotApi.SnapshotRequest(bucket, name, untilMs));
+        print(name + " is locked until " + time(untilMs));
+    }
+
+    @Command(
+            name = "list",
+            description = "List a bucket's snapshots and forks.",
+            footer =
+                    "EXCLUSIVE is the size of the objects that the bucket has replaced or deleted, and that only this snapshot or fork has.")
+    void list(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
+                    String bucket,
+            @Option(names = "--quick", description = "Do not compute the exclusive space.")
+                    boolean quick,
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
+            throws IOException, InterruptedException {
+        SnapshotApi.Snapshots found =
+                admin.call(SnapshotApi.LIST, new SnapshotApi.SnapshotsRequest(bucket, quick));
+        if (json) {
+            found.entries().forEach(one -> print(Documents.toJson(one).toString()));
+            return;
+        }
+        String format =
+                "%-"
+                        + Math.max(
+                                4,
+                                found.entries().stream()
+                                        .mapToInt(one -> one.name().length())
+                                        .max()
+                                        .orElse(0))
+                        + "s  %-8s  %-20s  %11s  %10s  %10s  %s";
+        print(
+                found.entries().isEmpty()
+                        ? "no snapshots; 'cyxcloud bucket snapshot create' takes one"
+                        : format.formatted(
+                                "NAME",
+                                "KIND",
+                                "CREATED",
+                                "OBJECTS",
+                                "SIZE",
+                                "EXCLUSIVE",
+                                "LOCKED UNTIL"));
+        for (SnapshotApi.Entry one : found.entries()) {
+            print(
+                    format.formatted(
+                            one.name(),
+                            one.fork() ? "fork" : "snapshot",
+                            time(one.createdMs()),
+                            one.objects(),
+                            StatusReport.size(one.sizeBytes()),
+                            one.exclusiveBytes() == null
+                                    ? "-"
+                                    : StatusReport.size(one.exclusiveBytes()),
+                            one.lockedUntilMs() == 0 ? "-" : time(one.lockedUntilMs())));
+        }
+        print(describe(found.schedule()));
+        Optional.ofNullable(found.restore()).ifPresent(restore -> print(restore, false));
+    }
+
+    @Command(
+            name = "delete",
+            description = "Delete a snapshot.",
+            footer = "Its forks stay. Its exclusive space is freed after the history window.")
+    void delete(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
+                    String bucket,
+            @Parameters(index = "1", paramLabel = "SNAPSHOT", description = "Snapshot name.")
+                    String name,
+            @Option(names = "--yes", description = "Do not prompt for confirmation.") boolean yes)
+            throws IOException, InterruptedException {
+        if (!yes && !Terminal.confirm("Delete the snapshot %s of %s".formatted(name, bucket))) {
+            throw new OperatorException("nothing was deleted");
+        }
+        var _ = admin.call(SnapshotApi.DELETE, new SnapshotApi.SnapshotName(bucket, name));
+        print("deleted " + name);
+    }
+
+    @Command(
+            name = "diff",
+            description = "List the keys that were added, changed or deleted since a snapshot.")
+    void diff(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
+                    String bucket,
+            @Parameters(index = "1", paramLabel = "SNAPSHOT", description = "Snapshot name.")
+                    String name,
+            @Parameters(
+                            index = "2",
+                            arity = "0..1",
+                            paramLabel = "OTHER",
+                            description = "Another snapshot. Default: the bucket as it is now.")
+                    @Nullable String other,
+            @Option(
+                            names = "--prefix",
+                            paramLabel = "P",
+                            defaultValue = "",
+                            description = "Only keys with this prefix.")
+                    String prefix,
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
+            throws IOException, InterruptedException {
+        try (AdminClient client = admin.open("bucket")) {
+            String after = "";
+            while (after != null) {
+                HistoryApi.Diff page =
+                        client.call(
+                                SnapshotApi.DIFF,
+                                new SnapshotApi.CompareRequest(bucket, name, other, prefix, after));
+                for (HistoryApi.Change one : page.changes()) {
+                    String kind =
+                            one.before() == null
+                                    ? "added  "
+                                    : one.after() == null ? "deleted" : "changed";
+                    print(
+                            json
+                                    ? Documents.toJson(one).toString()
+                                    : kind + " " + Terminal.escape(one.key()));
+                }
+                after = page.next();
+            }
+        }
+    }
+
+    @Command(
+            name = "restore",
+            description = "Make a bucket's objects those of a snapshot.",
+            footer =
+                    "Objects added since then are deleted. The cluster does the work, and continues after Ctrl-C or a restart. Exit code: 0 if everything was restored, otherwise 1.")
+    int restore(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
+                    String bucket,
+            @Parameters(index = "1", paramLabel = "SNAPSHOT", description = "Snapshot name.")
+                    String name,
+            @Option(
+                            names = "--prefix",
+                            paramLabel = "P",
+                            defaultValue = "",
+                            description = "Only keys with this prefix.")
+                    String prefix,
+            @Option(names = "--dry-run", description = "Show the changes without applying them.")
+                    boolean dryRun,
+            @Option(names = "--rate", paramLabel = "N", defaultValue = "0", description = RATE)
+                    int rate,
+            @Option(names = "--no-wait", description = "Return once the restore has started.")
+                    boolean noWait,
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
+            throws IOException, InterruptedException {
+        if (dryRun) {
+            return BucketsCommand.restore(
+                    spec,
+                    admin,
+                    SnapshotApi.PREVIEW,
+                    new SnapshotApi.PreviewRequest(bucket, name, prefix, true),
+                    json);
+        }
+        try (AdminClient client = admin.openConsole()) {
+            SnapshotApi.Rollback shown =
+                    client.call(
+                            SnapshotApi.RESTORE,
+                            new SnapshotApi.RollbackRequest(bucket, name, prefix, rate));
+            print(shown, json);
+            while (!noWait && !shown.state().hasEnded()) {
+                Thread.sleep(POLL);
+                SnapshotApi.Rollback now =
+                        Objects.requireNonNull(
+                                client.call(
+                                                SnapshotApi.LIST,
+                                                new SnapshotApi.SnapshotsRequest(bucket, true))
+                                        .restore());
+                if (!now.equals(shown)) {
+                    print(now, json);
+                }
+                shown = now;
+            }
+            return noWait || (shown.state() == JobState.FINISHED && shown.skipped() == 0) ? 0 : 1;
+        }
+    }
+
+    @Command(name = "pause", description = "Pause a restore.")
+    void pause(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
+                    String bucket)
+            throws IOException, InterruptedException {
+        update(admin, new SnapshotApi.RollbackUpdate(bucket, JobState.PAUSED, null));
+    }
+
+    @Command(name = "resume", description = "Continue a paused restore.")
+    void resume(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
+                    String bucket)
+            throws IOException, InterruptedException {
+        update(admin, new SnapshotApi.RollbackUpdate(bucket, JobState.RUNNING, null));
+    }
+
+    @Command(name = "cancel", description = "End a restore. Its changes so far stay.")
+    void cancel(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
+                    String bucket)
+            throws IOException, InterruptedException {
+        update(admin, new SnapshotApi.RollbackUpdate(bucket, JobState.CANCELLED, null));
+    }
+
+    @Command(name = "throttle", description = "Change the rate limit of a restore.")
+    void throttle(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
+                    String bucket,
+            @Parameters(index = "1", paramLabel = "N", description = RATE) int rate)
+            throws IOException, InterruptedException {
+        update(admin, new SnapshotApi.RollbackUpdate(bucket, null, rate));
+    }
+
+    @Command(
+            name = "schedule",
+            description = "Take snapshots regularly, and delete the oldest of them.")
+    void schedule(
+            @Mixin AdminOptions admin,
+            @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
+                    String bucket,
+            @Option(
+                            names = "--every",
+                            paramLabel = "DURATION",
+                            description = "Interval, such as 1h or 1d.")
+                    @Nullable String every,
+            @Option(
+                            names = "--keep",
+                            paramLabel = "N",
+                            description = "Number of snapshots to keep, up to 400.")
+                    @Nullable Integer keep,
+            @Option(
+                            names = "--lock",
+                            paramLabel = "DURATION",
+                            description = "Lock each snapshot for this long.")
+                    @Nullable String lock,
+            @Option(names = "--off", description = "Remove the schedule. Its snapshots stay.")
+                    boolean off)
+            throws IOException, InterruptedException {
+        if (off ? every != null || keep != null || lock != null : every == null || keep == null) {
+            throw new OperatorException("give --every and --keep, or only --off");
+        }
+        SnapshotSchedule schedule;
+        try {
+            schedule =
+                    every == null || keep == null
+                            ? null
+                            : new SnapshotSchedule(
+                                    minutes(every), keep, lock == null ? 0 : minutes(lock));
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw new OperatorException("invalid schedule: " + e.getMessage(), e);
+        }
+        var _ = admin.call(SnapshotApi.SCHEDULE, new SnapshotApi.ScheduleRequest(bucket, schedule));
+        print(describe(schedule));
+    }
+
+    private static long minutes(String text) {
+        Duration duration = ConfigValue.duration(text);
+        if (!duration.equals(Duration.ofMinutes(duration.toMinutes()))) {
+            throw new IllegalArgumentException(text + " is not a whole number of minutes");
+        }
+        return duration.toMinutes();
+    }
+
+    private static long lockEndMs(String text) {
+        try {
+            return Math.max(
+                    1,
+                    OffsetDateTime.parse(text.contains("T") ? text : text + "T00:00:00Z")
+                            .toInstant()
+                            .toEpochMilli());
+        } catch (DateTimeException | ArithmeticException e) {
+            throw new OperatorException(
+                    "invalid time %s: expected a form such as 2030-01-31 or 2030-01-31T12:00:00Z"
+                            .formatted(text),
+                    e);
+        }
+    }
+
+    private static String describe(@Nullable SnapshotSchedule schedule) {
+        return schedule == null
+                ? "schedule: none"
+                : "schedule: every %s, keep %d%s"
+                        .formatted(
+                                duration(schedule.everyMinutes()),
+                                schedule.keep(),
+                                schedule.lockMinutes() == 0
+                                        ? ""
+                                        : ", each locked for " + duration(schedule.lockMinutes()));
+    }
+
+    private static String duration(long minutes) {
+        return minutes % 1_440 == 0
+                ? minutes / 1_440 + "d"
+                : minutes % 60 == 0 ? minutes / 60 + "h" : minutes + "m";
+    }
+
+    private static String time(long ms) {
+        return Instant.ofEpochSecond(ms / 1_000).toString();
+    }
+
+    private void print(SnapshotApi.Rollback restore, boolean json) {
+        print(
+                json
+                        ? Documents.toJson(restore).toString()
+                        : "restore of %s: %s; %,d keys compared, %,d changed, %,d skipped"
+                                .formatted(
+                                        restore.name(),
+                                        restore.state().name().toLowerCase(Locale.ROOT),
+                                        restore.scanned(),
+                                        restore.changed(),
+                                        restore.skipped()));
+        if (!json && restore.state().hasEnded()) {
+            restore.problems().forEach(one -> print("  " + Terminal.escape(one)));
+        }
+    }
+
+    private void print(String line) {
+        spec.commandLine().getOut().println(line);
+        spec.commandLine().getOut().flush();
+    }
+
+    private void update(AdminOptions admin, SnapshotApi.RollbackUpdate request)
+            throws IOException, InterruptedException {
+        try (AdminClient client = admin.openConsole()) {
+            print(client.call(SnapshotApi.UPDATE, request), false);
+        }
+    }
+}

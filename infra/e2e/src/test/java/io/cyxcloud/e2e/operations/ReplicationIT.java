@@ -1,0 +1,196 @@
+package io.cyxcloud.e2e.operations;
+
+import static io.cyxcloud.e2e.operations.AdminSession.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.s3.tagging.core.Tagging;
+import io.cyxcloud.server.admin.replication.ReplicationApi;
+import io.cyxcloud.server.migration.core.ListedKeyVersion;
+import io.cyxcloud.server.replication.ReplicationProgress;
+import io.cyxcloud.server.s3client.http.S3Request;
+import io.cyxcloud.testkit.cluster.SharedCluster;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.TestCluster;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Replicates between two buckets of one cluster. The client checks use two clusters, and MinIO. */
+@ExtendWith(SharedCluster.class)
+class ReplicationIT {
+    private final AdminSession root;
+    private final String bucket;
+    private final String other;
+
+    ReplicationIT(TestCluster cluster, TestBucketClient objects) throws Exception {
+        this.root = AdminSession.open(cluster);
+        this.bucket = objects.name();
+        this.other = bucket + "-to";
+        root.put(other, "", "");
+    }
+
+    @AfterEach
+    void close() {
+        root.close();
+    }
+
+    @Test
+    void twoBucketsConvergeWithTheSameIdsTimesAndOrder() throws Exception {
+        root.put(bucket, "k", "null version");
+        assertThatThrownBy(() -> add(bucket, other, false))
+                .hasMessageContaining("enable versioning");
+        enableVersioning();
+        assertThatThrownBy(() -> add(bucket, bucket, false)).hasMessageContaining("its own target");
+        for (String side : List.of(bucket, other, bucket, other)) {
+            root.putInParts(side, "k", side);
+            root.delete(side, "k");
+            root.put(side, "k", side);
+        }
+        add(bucket, other, false);
+        add(other, bucket, false);
+        root.put(bucket, "new", "n");
+        awaitBoth();
+        assertThat(root.versions(other)).hasSize(14).isEqualTo(root.versions(bucket));
+        for (ListedKeyVersion one :
+                root.versions(other).stream().filter(version -> !version.marker()).toList()) {
+            assertThat(
+                            root.s3()
+                                    .read(
+                                            S3Request.of("GET", other, one.key())
+                                                    .with("versionId", one.id())))
+                    .isEqualTo(
+                            root.s3()
+                                    .read(
+                                            S3Request.of("GET", bucket, one.key())
+                                                    .with("versionId", one.id())));
+        }
+        assertThat(Arrays.asList(status(bucket, "new"), status(other, "new")))
+                .containsExactly("COMPLETED", "REPLICA");
+        assertThatThrownBy(() -> root.setVersioning(bucket, "Suspended"))
+                .hasMessageContaining("InvalidBucketState");
+
+        root.set(bucket, "new", "tagging", Tagging.document(Map.of("a", "later")));
+        for (ListedKeyVersion one : root.versions(other).subList(0, 13)) {
+            root.s3().call(S3Request.of("DELETE", other, one.key()).with("versionId", one.id()));
+        }
+        awaitBoth();
+        assertThat(root.get(other, "new", "tagging")).contains("later");
+        root.admin()
+                .call(
+                        ReplicationApi.UPDATE,
+                        new ReplicationApi.UpdateTarget(bucket, null, null, true, true));
+        awaitBoth();
+        assertThat(root.versions(other))
+                .as("after a resync")
+                .hasSize(14)
+                .isEqualTo(root.versions(bucket));
+        remove(bucket);
+        remove(other);
+    }
+
+    @Test
+    void rulesSelectVersionsAndAFailureHoldsTheRecoveryPoint() throws Exception {
+        enableVersioning();
+        root.put(bucket, "in/existing", "");
+        String rule =
+                "<Rule><Priority>%d</Priority><Status>Enabled</Status><Filter>%s</Filter><DeleteMarkerReplication><Status>Disabled</Status></DeleteMarkerReplication><Destination><Bucket>arn:aws:s3:::"
+                        + other
+                        + "</Bucket></Destination></Rule>";
+        String rules =
+                "<ReplicationConfiguration><Role/>"
+                        + rule.formatted(1, "<Prefix>in/</Prefix>")
+                        + rule.formatted(2, "<Tag><Key>a</Key><Value>b</Value></Tag>")
+                        + "</ReplicationConfiguration>";
+        assertThatThrownBy(() -> root.set(bucket, "", "replication", rules))
+                .hasMessageContaining("An operator must register");
+        add(bucket, other, true);
+        Map.of(
+                        rules.replace("Disabled", "Enabled"),
+                        "cannot replicate delete markers",
+                        rules.replace(">2<", ">1<"),
+                        "different priorities",
+                        rules.replaceFirst(other, "third"),
+                        "same destination",
+                        rules.replace("Enabled", "On"),
+                        "MalformedXML")
+                .forEach((invalid, error) ->
+                        assertThatThrownBy(() -> root.set(bucket, "", "replication", invalid))
+                                .hasMessageContaining(error));
+        root.set(bucket, "", "replication", rules);
+        assertThat(root.get(bucket, "", "replication")).isEqualTo(rules);
+        for (String key : List.of("in/new", "out", "tagged")) {
+            root.put(bucket, key, "");
+        }
+        root.delete(bucket, "in/new");
+        root.set(bucket, "tagged", "tagging", Tagging.document(Map.of("a", "b")));
+        await(bucket);
+        assertThat(root.versions(other))
+                .extracting(ListedKeyVersion::key)
+                .containsExactly("in/new", "tagged");
+        assertThat(status(bucket, "out")).isNull();
+
+        root.setVersioning(other, "Suspended");
+        root.put(bucket, "in/late", "1");
+        long acknowledgedMs = System.currentTimeMillis();
+        eventually(() -> assertThat(status(bucket, "in/late")).isEqualTo("FAILED"));
+        root.put(bucket, "in/late", "2");
+        assertThat(status(bucket, "in/late")).isEqualTo("PENDING");
+        assertThat(progress(bucket).recoveryPointMs()).isBetween(1L, acknowledgedMs);
+        eventually(() ->
+                assertThat(progress(bucket).describe())
+                        .contains("2 versions pending", "1 failed", "versioning must be enabled"));
+        root.setVersioning(other, "Enabled");
+        await(bucket);
+        assertThat(root.get(other, "in/late")).isEqualTo("2");
+        root.s3().call(S3Request.of("DELETE", bucket, "").with("replication", ""));
+        assertThat(progress(bucket).recoveryPointMs()).isZero();
+        remove(bucket);
+    }
+
+    private void enableVersioning() throws IOException {
+        root.setVersioning(bucket, "Enabled");
+        root.setVersioning(other, "Enabled");
+    }
+
+    private void add(String from, String to, boolean withoutRules) throws Exception {
+        root.admin()
+                .call(
+                        ReplicationApi.ADD,
+                        new ReplicationApi.AddTarget(from, root.store(), to, withoutRules));
+    }
+
+    private void remove(String name) throws Exception {
+        root.admin().call(ReplicationApi.REMOVE, new ReplicationApi.TargetName(name));
+    }
+
+    private @Nullable String status(String name, String key) throws IOException {
+        return root.s3().call(S3Request.of("HEAD", name, key)).first("x-amz-replication-status");
+    }
+
+    private ReplicationProgress progress(String name) throws Exception {
+        return root
+                .admin()
+                .call(ReplicationApi.LIST, new ReplicationApi.TargetsRequest(null))
+                .targets()
+                .stream()
+                .filter(one -> one.bucket().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void awaitBoth() {
+        await(bucket);
+        await(other);
+    }
+
+    private void await(String name) {
+        long nowMs = System.currentTimeMillis();
+        eventually(() -> assertThat(progress(name)).matches(one -> one.recoveryPointMs() > nowMs));
+    }
+}

@@ -1,0 +1,158 @@
+package io.cyxcloud.placement.clone;
+
+import io.cyxcloud.events.object.ObjectCommand.ChangeClone;
+import io.cyxcloud.events.object.ObjectCommand.CreateClone;
+import io.cyxcloud.events.object.ObjectCommand.ForClone;
+import io.cyxcloud.events.query.CloneStatus;
+import io.cyxcloud.events.query.MetadataQuery.FindCloneSpace;
+import io.cyxcloud.events.query.MetadataQuery.FindClones;
+import io.cyxcloud.events.query.MetadataResponse.CloneSpaceResponse;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.query.StoredSize;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.Clone;
+import io.cyxcloud.events.value.CloneState;
+import io.cyxcloud.events.value.CloneStep;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.api.Metadata;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Manages snapshots and forks. The first object partition decides whether one exists, and {@link
+ * CloneCollector} completes whatever a crash leaves in the others. Blocking and thread-safe.
+ *
+ * <p>Methods throw {@link CloneException} for a rejection.
+ */
+public record Clones(Metadata metadata) {
+    static final List<Integer> FIRST = List.of(0);
+    private static final int ATTEMPTS_MAX = 3;
+
+    /** Takes a snapshot, and returns its id. */
+    public BucketId snapshot(BucketId source, String name) {
+        return create(source, source::newSnapshot, name, null);
+    }
+
+    /**
+     * Creates a fork of a bucket or of one of its snapshots. The caller must create a bucket with
+     * the returned id.
+     */
+    public BucketId fork(BucketId source, @Nullable BucketId snapshot, String name) {
+        return create(source, source::newFork, name, snapshot);
+    }
+
+    private BucketId create(
+            BucketId source,
+            Function<UUID, BucketId> ids,
+            String name,
+            @Nullable BucketId snapshot) {
+        for (int attempt = 1; ; attempt++) {
+            BucketId id = ids.apply(UUID.randomUUID());
+            try {
+                execute(
+                        partitions(),
+                        new CreateClone(
+                                new CommandId(UUID.randomUUID()), source, id, name, snapshot));
+                step(partitions(), source, id, CloneStep.RESUME, 0);
+                step(FIRST, source, id, CloneStep.CONFIRM, 0);
+                return id;
+            } catch (CloneException e) {
+                drop(source, id, CloneStep.ABORT);
+                if (e.reason() != Rejection.LEASE_EXPIRED || attempt == ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Extends a snapshot's lock to a time in Unix ms. */
+    public void lock(BucketId source, BucketId id, long untilMs) {
+        step(FIRST, source, id, CloneStep.LOCK, untilMs);
+        step(partitions(), source, id, CloneStep.LOCK, untilMs);
+    }
+
+    /** Deletes a snapshot, or a fork that has no bucket. The collector releases its data. */
+    public void drop(BucketId source, BucketId id) {
+        drop(source, id, CloneStep.DROP);
+    }
+
+    void drop(BucketId source, BucketId id, CloneStep first) {
+        step(FIRST, source, id, first, 0);
+        step(partitions(), source, id, CloneStep.ABORT, 0);
+    }
+
+    public Optional<Clone> findSnapshot(BucketId source, String name) {
+        return ready(source, name).stream().filter(one -> one.id().isSnapshot()).findFirst();
+    }
+
+    /** Returns a bucket's snapshots and forks, oldest first. */
+    public List<Clone> of(BucketId source) {
+        return ready(source, null);
+    }
+
+    private List<Clone> ready(BucketId source, @Nullable String name) {
+        return in(0, source, name).stream()
+                .map(CloneStatus::of)
+                .filter(one -> one.state() == CloneState.READY)
+                .toList();
+    }
+
+    /** Returns the size of the current objects of each clone of a bucket. */
+    public Map<BucketId, StoredSize> sizes(BucketId source) {
+        return partitions().stream()
+                .flatMap(partition -> in(partition, source, null).stream())
+                .collect(
+                        Collectors.toMap(
+                                one -> one.of().id(), CloneStatus::size, StoredSize::plus));
+    }
+
+    /**
+     * Returns the bytes that only one clone has. It scans the keys that changed since the oldest.
+     */
+    public Map<BucketId, Long> exclusiveBytes(BucketId source) {
+        Map<BucketId, Long> sums = new HashMap<>();
+        for (int partition : partitions()) {
+            Bytes cursor = Bytes.EMPTY;
+            do {
+                CloneSpaceResponse page =
+                        metadata.cloneSpace(new FindCloneSpace(partition, source, cursor));
+                page.spaces().forEach(one -> sums.merge(one.id(), one.sizeBytes(), Long::sum));
+                cursor = page.next();
+            } while (cursor.size() > 0);
+        }
+        return sums;
+    }
+
+    List<CloneStatus> in(int partition, BucketId source, @Nullable String name) {
+        return metadata.clones(new FindClones(partition, source, name, Bytes.EMPTY)).clones();
+    }
+
+    List<Integer> partitions() {
+        return IntStream.range(0, metadata.objectPartitions()).boxed().toList();
+    }
+
+    void step(
+            List<Integer> partitions, BucketId source, BucketId id, CloneStep step, long untilMs) {
+        execute(
+                partitions,
+                new ChangeClone(new CommandId(UUID.randomUUID()), source, id, step, untilMs));
+    }
+
+    private void execute(List<Integer> partitions, ForClone command) {
+        for (ObjectReply reply : metadata.executeIn(partitions, command)) {
+            if (reply instanceof ObjectRejected rejected) {
+                throw new CloneException(rejected.reason(), rejected.detail());
+            }
+        }
+    }
+}

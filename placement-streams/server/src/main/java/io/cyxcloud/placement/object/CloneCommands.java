@@ -1,0 +1,146 @@
+package io.cyxcloud.placement.object;
+
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.ChangeClone;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.CreateClone;
+import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
+import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectEvent.CloneChanged;
+import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.object.WriteMethod;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CloneStep;
+import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.placement.clock.core.PartitionClock;
+import io.cyxcloud.placement.object.core.CloneDecider;
+import io.cyxcloud.placement.object.core.ObjectDecider;
+import io.cyxcloud.placement.object.core.ObjectState;
+import io.cyxcloud.placement.object.core.SharedObjects;
+import io.cyxcloud.placement.restore.core.RestoredVersions;
+import io.cyxcloud.placement.runtime.core.Decision;
+import io.cyxcloud.placement.store.Rows;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Decides and applies a command together with its consequences for snapshots and forks. A bucket
+ * without any costs two cached lookups. Confined to the task's thread.
+ */
+record CloneCommands(Rows rows, ObjectTables tables) {
+
+    /** Returns whether {@link #inherit} must precede the decision. */
+    boolean mustInherit(ForKey command) {
+        return !command.bucket().isSnapshot()
+                && !CopyOnWrite.isMaintenance(command)
+                && tables.clones().inherited(command.bucket(), command.key()) != null;
+    }
+
+    void inherit(ForKey command, CommandEffects effects) {
+        sharing(effects).inherit(command.bucket(), command.key());
+    }
+
+    /** Returns the commit of the snapshot's object, or the command itself if there is none. */
+    ObjectCommand asCommit(RestoreFromSnapshot restore, long nowMs) {
+        CloneTables clones = tables.clones();
+        CloneTables.Located object =
+                clones.of(restore.bucket()).find(restore.snapshot()) == null
+                        ? null
+                        : clones.inherited(restore.snapshot(), restore.key());
+        if (object == null) {
+            return restore;
+        }
+        var id = new VersionId(restore.commandId().value());
+        return new CommitObject(
+                restore.commandId(),
+                restore.bucket(),
+                restore.key(),
+                RestoredVersions.of(object.row().version(), id, nowMs, 0),
+                restore.etag() == null
+                        ? new WriteCondition.IfAbsent()
+                        : new WriteCondition.IfEtag(restore.etag()),
+                WriteMethod.PUT,
+                0,
+                SharedObjects.annotationsFor(id, clones.annotations(object, restore.key())));
+    }
+
+    Decision<ObjectEvent, ObjectReply> decide(
+            ObjectState state, ObjectCommand command, PartitionClock clock) {
+        CloneTables clones = tables.clones();
+        return switch (command) {
+            case CreateClone create when tables.fence(create.bucket()) != null ->
+                    rejected(Rejection.NO_SUCH_BUCKET, "the bucket is being deleted");
+            case CreateClone create ->
+                    CloneDecider.create(
+                            clones.of(create.bucket()),
+                            clones.depth(create.bucket()),
+                            create,
+                            clock.timeMs());
+            case ChangeClone change ->
+                    CloneDecider.change(
+                            clones.of(change.bucket()), change, clock.timeMs(), clock.expiryMs());
+            case ForKey write when write.bucket().isSnapshot() ->
+                    rejected(Rejection.INVALID_BUCKET_STATE, "a snapshot is read-only");
+            case ForKey write
+                    when !CopyOnWrite.isMaintenance(write)
+                            && CloneDecider.isPaused(clones.of(write.bucket()), clock.timeMs()) ->
+                    rejected(Rejection.WRITES_PAUSED, "a snapshot or fork is being created");
+            case EraseObject erase when hasRelatives(erase.bucket()) -> {
+                var own = ObjectDecider.decide(state, erase, clock.expiryMs());
+                yield new CloneErasure(tables, erase, state, own.events())
+                        .amend(own, clock.expiryMs());
+            }
+            default -> ObjectDecider.decide(state, command, clock.expiryMs());
+        };
+    }
+
+    void apply(
+            ObjectCommand command,
+            RequestOrigin origin,
+            ObjectState before,
+            List<ObjectEvent> events,
+            CommandEffects effects) {
+        CloneTables clones = tables.clones();
+        if (command instanceof ForKey write) {
+            sharing(effects).retain(write, before, events);
+        }
+        effects.apply(command, origin, before, events);
+        ObjectEvent first = events.isEmpty() ? null : events.getFirst();
+        switch (command) {
+            case CreateClone create when first instanceof CloneChanged changed ->
+                    clones.add(
+                            changed.after(),
+                            Objects.requireNonNullElse(create.snapshot(), create.bucket()),
+                            effects.at().timeMs());
+            case ChangeClone _ when first instanceof CloneChanged changed ->
+                    clones.update(changed.after());
+            case ChangeClone change when change.step() == CloneStep.SWEEP ->
+                    Optional.ofNullable(clones.of(change.bucket()).find(change.id()))
+                            .ifPresent(clone ->
+                                    new CloneSweep(rows, tables).step(clone, sharing(effects)));
+            case EraseObject erase when first != null && hasRelatives(erase.bucket()) ->
+                    new CloneErasure(tables, erase, before, events).apply(sharing(effects));
+            default -> {}
+        }
+    }
+
+    private boolean hasRelatives(BucketId bucket) {
+        return tables.clones().of(bucket).lastSequence() > 0
+                || tables.clones().base(bucket) != null;
+    }
+
+    private CopyOnWrite sharing(CommandEffects effects) {
+        return new CopyOnWrite(tables.clones(), tables.sizes(), effects);
+    }
+
+    private static Decision<ObjectEvent, ObjectReply> rejected(Rejection reason, String detail) {
+        return Decision.reply(new ObjectRejected(reason, detail));
+    }
+}

@@ -1,0 +1,111 @@
+package io.cyxcloud.placement.object;
+
+import io.cyxcloud.events.bucket.Lifecycle;
+import io.cyxcloud.events.query.ListQuery;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.value.Clone;
+import io.cyxcloud.events.value.CloneState;
+import io.cyxcloud.placement.listing.core.Listing;
+import io.cyxcloud.placement.object.CloneTables.Entry;
+import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.placement.store.StoreKeys;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.kafka.common.utils.Bytes;
+
+/**
+ * Does the work for a clone that depends on the size of its source, in bounded steps that are
+ * commands in the log.
+ *
+ * <p>A dropped clone releases the entries that it alone has read. A fork with lifecycle rules gets
+ * its own rows for all objects, because the rules apply to rows.
+ */
+record CloneSweep(Rows rows, ObjectTables tables) {
+    /** These limit a step to some tens of milliseconds, during which reads wait. */
+    private static final int ROWS_MAX = 500;
+
+    private static final int EVENTS_MAX = 400;
+
+    boolean isNeeded(Clone clone) {
+        byte[] cursor = rows.findBytes(cursorKey(clone)); // Empty once a fork has all its rows.
+        return clone.state() == CloneState.DROPPED
+                || ((cursor == null || cursor.length > 0)
+                        && !clone.id().isSnapshot()
+                        && !tables.lifecycle(clone.id()).equals(Lifecycle.NONE));
+    }
+
+    void step(Clone clone, CopyOnWrite sharing) {
+        if (clone.state() == CloneState.DROPPED) {
+            release(clone, sharing);
+        } else if (isNeeded(clone)) {
+            inherit(clone, sharing);
+        }
+    }
+
+    /** Scans the source's entries, and then the clone's own marks, whose table sorts after them. */
+    private void release(Clone clone, CopyOnWrite sharing) {
+        var cursor = StoreKeys.cursor(Bytes.wrap(rows.findBytes(cursorKey(clone))));
+        SortedMap<Bytes, byte[]> page = new TreeMap<>();
+        for (Bytes table :
+                List.of(
+                        ObjectKeys.ofBucket('e', clone.source()),
+                        ObjectKeys.ofBucket('w', clone.id()))) {
+            rows.scan(
+                    StoreKeys.resume(table, cursor),
+                    StoreKeys.after(table),
+                    (at, value) -> page.size() < ROWS_MAX && page.put(at, value) == null);
+        }
+        for (Map.Entry<Bytes, byte[]> row : page.entrySet()) {
+            Bytes at = row.getKey();
+            if (at.get()[0] == 'w') {
+                rows.drop(at);
+            } else {
+                Entry entry = Entry.of(at, row.getValue());
+                if (entry.sequence() >= clone.sequence()) {
+                    sharing.settle(entry);
+                }
+            }
+            if (isFull(sharing) || (page.size() == ROWS_MAX && at.equals(page.lastKey()))) {
+                rows.putBytes(cursorKey(clone), at.get());
+                return;
+            }
+        }
+        tables.clones().remove(clone);
+    }
+
+    private void inherit(Clone fork, CopyOnWrite sharing) {
+        byte[] cursor = rows.findBytes(cursorKey(fork));
+        Listing<ObjectRow> page =
+                new CloneScan(rows, ROWS_MAX)
+                        .inherited(
+                                new ListQuery(
+                                        fork.id(),
+                                        "",
+                                        "",
+                                        cursor == null
+                                                ? ""
+                                                : new String(cursor, StandardCharsets.UTF_8),
+                                        EVENTS_MAX / 2));
+        String next = page.truncated() ? page.continuationKey() : "";
+        for (Listing.Item<ObjectRow> item : page.items()) {
+            sharing.inherit(fork.id(), item.key());
+            if (isFull(sharing)) {
+                next = item.key();
+                break;
+            }
+        }
+        rows.putBytes(cursorKey(fork), next.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static boolean isFull(CopyOnWrite sharing) {
+        return sharing.effects().events().size() + sharing.effects().streamEvents().size()
+                >= EVENTS_MAX;
+    }
+
+    private static Bytes cursorKey(Clone clone) {
+        return ObjectKeys.ofBucket('D', clone.id());
+    }
+}

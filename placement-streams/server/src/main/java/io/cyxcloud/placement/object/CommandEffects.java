@@ -1,0 +1,133 @@
+package io.cyxcloud.placement.object;
+
+import io.cyxcloud.events.chunk.StreamEvent;
+import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
+import io.cyxcloud.events.object.ObjectEvent.KeyClaimed;
+import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
+import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.placement.object.core.ObjectFold;
+import io.cyxcloud.placement.object.core.ObjectState;
+import io.cyxcloud.placement.object.core.StreamReferences;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Applies the events of one command to the tables, and collects them. A command for a bucket with
+ * clones can change its key in several buckets, one after the other. Confined to the task's thread.
+ */
+final class CommandEffects {
+    private final ObjectTables tables;
+    private final CommandTimestamp at;
+    private final StreamReferences.CommandPosition position;
+    private final List<ObjectEvent> events = new ArrayList<>();
+    private final List<StreamEvent> streamEvents = new ArrayList<>();
+
+    CommandEffects(ObjectTables tables, int partition, CommandTimestamp at) {
+        this.tables = tables;
+        this.at = at;
+        this.position = new StreamReferences.CommandPosition(partition, at.offset(), at.logMs());
+    }
+
+    CommandTimestamp at() {
+        return at;
+    }
+
+    /** Returns the events so far, as they are logged. */
+    List<ObjectEvent> events() {
+        return events;
+    }
+
+    List<StreamEvent> streamEvents() {
+        return streamEvents;
+    }
+
+    /** Applies events to the state that they were decided on. */
+    void apply(
+            ObjectCommand command,
+            RequestOrigin origin,
+            ObjectState before,
+            List<ObjectEvent> decided) {
+        apply(command, origin, before, decided, at);
+    }
+
+    /**
+     * Creates or deletes one version on behalf of a clone. It is current from a history time on.
+     */
+    void applyDerived(
+            BucketId bucket,
+            String key,
+            ExactVersion version,
+            List<ObjectEvent> derived,
+            long sinceMs) {
+        // This command is never decided. It selects the rows to load: the version and the newest
+        // ones.
+        var scope =
+                new DeleteObject(
+                        new CommandId(version.id().value()),
+                        bucket,
+                        key,
+                        new WriteCondition.Always(),
+                        at.logMs(),
+                        version,
+                        false);
+        apply(
+                scope,
+                RequestOrigin.CLONES,
+                tables.withRemovedAnnotations(scope, tables.load(scope), derived),
+                derived,
+                new CommandTimestamp(sinceMs, at.offset(), at.logMs()));
+    }
+
+    private void apply(
+            ObjectCommand command,
+            RequestOrigin origin,
+            ObjectState before,
+            List<ObjectEvent> decided,
+            CommandTimestamp stamp) {
+        List<StreamEvent> references =
+                StreamReferences.derive(
+                        before,
+                        decided,
+                        StreamReferences.needsParts(decided) ? tables.allParts(command) : List.of(),
+                        position);
+        tables.store(command, before, ObjectFold.apply(before, decided), stamp);
+        if (command instanceof ForKey forKey) {
+            DiscardedStreams.store(
+                    tables.versions().history(), forKey, before.row(), references, stamp);
+        }
+        streamEvents.addAll(references);
+        for (ObjectEvent event : decided) {
+            if (event instanceof KeyClaimed claimed) {
+                tables.claim(claimed.bucket(), claimed.key());
+            }
+            events.add(
+                    event instanceof ObjectEvent.OfKey ofKey
+                            ? withoutInlineBytes(ofKey).withOrigin(origin)
+                            : event);
+        }
+    }
+
+    /** The log has inline bytes once, in the command that the event names. */
+    private static ObjectEvent.OfKey withoutInlineBytes(ObjectEvent.OfKey event) {
+        if (event instanceof ObjectCommitted e && e.version().body() instanceof Inline inline) {
+            return new ObjectCommitted(
+                    e.commandId(),
+                    e.bucket(),
+                    e.key(),
+                    e.version().withBody(inline.withoutCiphertext()),
+                    e.fromUpload(),
+                    e.sequence(),
+                    e.nullVersion());
+        }
+        return event instanceof AnnotationsChanged changed ? changed.withoutInlineBytes() : event;
+    }
+}

@@ -1,0 +1,145 @@
+package io.cyxcloud.placement.object.core;
+
+import io.cyxcloud.events.bucket.BucketVersioning;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.RecordReplication;
+import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.object.ObjectEvent.ReplicationRecorded;
+import io.cyxcloud.events.object.ReplicaOrigin;
+import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
+import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
+import io.cyxcloud.events.query.Rejection;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.state.VersionRow;
+import io.cyxcloud.events.value.RecordCopy;
+import io.cyxcloud.events.value.ReplicationState;
+import io.cyxcloud.events.value.ReplicationStatus;
+import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.events.value.VersionName.NullVersion;
+import io.cyxcloud.placement.runtime.core.Decision;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides both sides of replication: the progress of an original, and the position of a replica.
+ */
+public final class ReplicationDecider {
+    private ReplicationDecider() {}
+
+    static Decision<ObjectEvent, ObjectReply> record(ObjectState state, RecordReplication command) {
+        VersionRow row = state.find(command.version());
+        if (row == null) {
+            return rejected(Rejection.NO_SUCH_VERSION, command.version().text());
+        }
+        ReplicationState known = ReplicationState.orNone(row.replication());
+        ReplicationState next =
+                known.revision() == command.state().revision()
+                        ? command.state()
+                        : command.state().with(ReplicationStatus.PENDING, known.revision());
+        return known.status() == ReplicationStatus.REPLICA || next.equals(known)
+                ? Decision.reply(new ObjectAccepted())
+                : Decision.of(
+                        new ObjectAccepted(), recorded(command, row.sequence(), row.id(), next));
+    }
+
+    /** Returns the condition of an import or a replica, or null for any other command. */
+    public static WriteCondition.@Nullable Imported importOf(ObjectCommand command) {
+        WriteCondition condition =
+                switch (command) {
+                    case CommitObject commit -> commit.condition();
+                    case CompleteUpload complete -> complete.condition();
+                    case DeleteObject delete -> delete.condition();
+                    default -> null;
+                };
+        return condition instanceof WriteCondition.Imported imported ? imported : null;
+    }
+
+    /** Returns the original of the replica that a command writes, or null. */
+    public static @Nullable ReplicaOrigin originOf(ObjectCommand command) {
+        WriteCondition.Imported imported = importOf(command);
+        return imported == null ? null : imported.replica();
+    }
+
+    /**
+     * Moves the version that a decision creates to the position of its original, if it is a
+     * replica. It keeps its own id, which must be unique in this cluster.
+     */
+    static Decision<ObjectEvent, ObjectReply> placeReplica(
+            ObjectState state, ForKey command, Decision<ObjectEvent, ObjectReply> decision) {
+        ReplicaOrigin origin = originOf(command);
+        if (origin == null || decision.events().isEmpty()) {
+            return decision;
+        }
+        if (state.rules().versioning() != BucketVersioning.ENABLED) {
+            return rejected(
+                    Rejection.INVALID_BUCKET_STATE,
+                    "versioning must be enabled on the target of a replication");
+        }
+        long sequence = origin.sequence();
+        if (sequence < 0
+                || sequence > VersionSequences.REPLICA_MAX
+                || (origin.name() instanceof ExactVersion exact
+                        && !exact.isOfUpload()
+                        && exact.sequence() != sequence)) {
+            return rejected(Rejection.INVALID_ARGUMENT, "invalid position of a replica");
+        }
+        ObjectEvent created = decision.events().getFirst();
+        VersionRow added = Objects.requireNonNull(ObjectFold.apply(state, created).newest());
+        for (VersionRow other : state.versions()) {
+            if (other.hasName(origin.name())
+                    && etag(other).equals(etag(added))
+                    && other.modifiedMs() == added.modifiedMs()) {
+                return rejected(Rejection.PRECONDITION_FAILED, "the replica exists");
+            }
+            if (other.hasName(origin.name()) || other.sequence() == sequence) {
+                return rejected(
+                        Rejection.INVALID_ARGUMENT,
+                        "version "
+                                + other.name()
+                                + " has the id or the position of the replica; delete it first");
+            }
+        }
+        List<ObjectEvent> events = new ArrayList<>(decision.events());
+        events.set(
+                0,
+                RecordCopy.with(
+                        RecordCopy.with(created, "sequence", sequence),
+                        "nullVersion",
+                        origin.name() instanceof NullVersion));
+        events.add(
+                recorded(
+                        command,
+                        sequence,
+                        added.id(),
+                        new ReplicationState(ReplicationStatus.REPLICA, 0, "", "", origin.name())));
+        return new Decision<>(events, RecordCopy.with(decision.reply(), "name", origin.name()));
+    }
+
+    private static String etag(VersionRow row) {
+        return row instanceof ObjectRow object ? object.version().etag() : "";
+    }
+
+    private static ObjectEvent recorded(
+            ForKey command, long sequence, VersionId id, ReplicationState state) {
+        return new ReplicationRecorded(
+                command.bucket(),
+                command.key(),
+                new ExactVersion(sequence, id),
+                state,
+                RequestOrigin.UNKNOWN);
+    }
+
+    private static Decision<ObjectEvent, ObjectReply> rejected(Rejection reason, String detail) {
+        return Decision.reply(new ObjectRejected(reason, detail));
+    }
+}

@@ -1,0 +1,273 @@
+package io.cyxcloud.placement.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.events.bucket.BucketRules;
+import io.cyxcloud.events.bucket.BucketVersioning;
+import io.cyxcloud.events.object.Encryption;
+import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
+import io.cyxcloud.events.object.ObjectCommand.ChangeClone;
+import io.cyxcloud.events.object.ObjectCommand.CreateClone;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectCommand.EraseObject;
+import io.cyxcloud.events.object.ObjectCommand.RestoreFromSnapshot;
+import io.cyxcloud.events.object.ObjectCommand.TagObject;
+import io.cyxcloud.events.object.ObjectCommand.UpdateEncryption;
+import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.query.ListQuery;
+import io.cyxcloud.events.query.StoredSize;
+import io.cyxcloud.events.query.VersionsQuery;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.state.BucketState;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CloneStep;
+import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.NoSuchBucketException;
+import io.cyxcloud.placement.clone.CloneCollector;
+import io.cyxcloud.placement.clone.Clones;
+import io.cyxcloud.placement.object.core.CloneDecider;
+import io.cyxcloud.placement.restore.PointInTimeRestore;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the creation, the locks and the removal of snapshots and forks. */
+final class CloneLifetimeTest {
+    private final PackFixture at;
+    private final Clones clones;
+
+    CloneLifetimeTest(@TempDir Path directory) {
+        at = new PackFixture(directory);
+        clones = new Clones(at.metadata);
+    }
+
+    @Test
+    void aCreatorThatDiesPausesWritesBrieflyAndLeavesNothing() {
+        at.put("k", at.streamed(), 0);
+        BucketId id = at.bucket.newSnapshot(UUID.randomUUID());
+        at.broadcast(() -> new CreateClone(at.command(), at.bucket, id, "s", null));
+        at.broadcast(() -> new DeleteObject(at.command(), at.bucket, "k", new Always(), at.nowMs));
+        assertThat(at.metadata.object(at.bucket, "k")).isPresent();
+
+        at.nowMs += CloneDecider.PAUSE_MS_MAX;
+        at.delete("k");
+        assertThat(
+                        at.metadata
+                                .executeIn(
+                                        List.of(0),
+                                        new ChangeClone(
+                                                at.command(), at.bucket, id, CloneStep.RESUME, 0))
+                                .toString())
+                .contains("LEASE_EXPIRED");
+        assertThat(clones.of(at.bucket)).isEmpty();
+        at.advance(30);
+        collect();
+        assertThat(at.objects).allMatch(task -> task.rows("Beov").isEmpty());
+    }
+
+    @Test
+    void aLockPreventsDeletionAndErasureUntilItEnds() {
+        StreamId stream = Objects.requireNonNull(at.putPack("current", "deleted"));
+        BucketId id = clones.snapshot(at.bucket, "s");
+        clones.lock(at.bucket, id, at.nowMs + 500 * PackFixture.MINUTE_MS);
+        at.delete("deleted");
+        at.advance(400);
+        assertThatThrownBy(() -> clones.drop(at.bucket, id)).hasMessageContaining("locked until");
+        assertThatThrownBy(() -> clones.lock(at.bucket, id, at.nowMs))
+                .hasMessageContaining("locked until");
+        for (String key : List.of("current", "deleted")) {
+            at.erase(key);
+            assertThat(at.metadata.object(id, key)).isPresent();
+        }
+        assertThat(at.sweep()).doesNotContain(stream);
+
+        at.advance(120);
+        List.of("current", "deleted").forEach(at::erase);
+        at.advance(20);
+        assertThat(at.sweep()).as("without waiting for the history window").contains(stream);
+        clones.drop(at.bucket, id);
+        assertThatThrownBy(() -> at.metadata.object(id, "current"))
+                .isInstanceOf(NoSuchBucketException.class);
+    }
+
+    @Test
+    void erasingOneVersionLeavesTheOthersInTheirSnapshots() {
+        at.broadcast(() ->
+                new ApplyBucketRules(
+                        at.command(),
+                        at.bucket,
+                        new BucketRules(1, BucketVersioning.ENABLED, false, null)));
+        at.put("k", at.streamed(), 0);
+        ObjectRow first = at.current("k");
+        BucketId older = clones.snapshot(at.bucket, "older");
+        at.put("k", at.streamed(), 0);
+        BucketId newer = clones.snapshot(at.bucket, "newer");
+        at.delete("k");
+        at.metadata.execute(
+                new EraseObject(at.command(), at.bucket, "k", first.name(), "test", false));
+        at.advance(30);
+        assertThat(at.metadata.object(older, "k")).isEmpty();
+        assertThat(at.metadata.object(newer, "k")).isPresent();
+        assertThat(at.sweep()).containsExactly(first.version().body().firstStream());
+    }
+
+    @Test
+    void spaceIsExclusiveOnlyIfNothingElseHasTheVersion() {
+        List.of("shared", "own", "tagged").forEach(key -> at.put(key, at.streamed(), 0));
+        BucketId first = clones.snapshot(at.bucket, "first");
+        at.delete("own");
+        at.metadata.execute(
+                new TagObject(at.command(), at.bucket, "tagged", null, Map.of("a", "b"), at.nowMs));
+        BucketId second = clones.snapshot(at.bucket, "second");
+        at.delete("shared");
+        assertThat(clones.exclusiveBytes(at.bucket)).isEqualTo(Map.of(first, 400L));
+        clones.drop(at.bucket, first);
+        collect();
+        assertThat(clones.exclusiveBytes(at.bucket)).isEqualTo(Map.of(second, 400L));
+        assertThat(at.metadata.size(List.of(at.bucket))).isEqualTo(new StoredSize(1, 800));
+    }
+
+    @Test
+    void largeBucketsAreClonedWithFewRowsAndListedAndSweptInSteps() {
+        List<String> keys = IntStream.range(10_000, 14_400).mapToObj(Integer::toString).toList();
+        keys.forEach(key -> at.put(key, at.inline(), 0));
+        int rowCount = at.objects.getFirst().allRows().size();
+        BucketId fork = clones.fork(at.bucket, null, "fork");
+        assertThat(at.objects.getFirst().allRows()).hasSizeLessThan(rowCount + 5);
+
+        keys.subList(0, 4_390)
+                .forEach(key ->
+                        at.metadata.execute(
+                                new DeleteObject(at.command(), fork, key, new Always(), at.nowMs)));
+        assertThat(at.metadata.list(new ListQuery(fork, "", "", "", 100)).entries()).hasSize(10);
+        assertThat(at.metadata.versions(new VersionsQuery(fork, "", "", "", null, 100)).entries())
+                .hasSize(10);
+        clones.drop(at.bucket, fork);
+        collect();
+        assertThat(at.objects).allMatch(task -> task.rows("BDew").isEmpty());
+    }
+
+    @Test
+    void aForksHistoryStartsWithTheInheritedObjects() {
+        at.putPack("kept", "deleted");
+        BucketId fork = clones.fork(at.bucket, null, "fork");
+        long thenMs = at.nowMs;
+        at.metadata.execute(
+                new DeleteObject(at.command(), fork, "deleted", new Always(), at.nowMs));
+        assertThat(at.metadata.listAsOf(new ListQuery(fork, "", "", "", 10), thenMs).entries())
+                .hasSize(2)
+                .allMatch(one -> at.metadata.findAsOf(fork, one.key(), thenMs).row() != null);
+    }
+
+    @Test
+    void aForkWithABucketSurvivesTheLossOfItsConfirmation() {
+        at.putPack("k");
+        BucketId fork = at.bucket.newFork(UUID.randomUUID());
+        at.broadcast(() -> new CreateClone(at.command(), at.bucket, fork, "fork", null));
+        at.advance(30);
+        collect();
+        assertThat(clones.of(at.bucket)).hasSize(1);
+        assertThat(at.metadata.object(fork, "k")).isPresent();
+    }
+
+    @Test
+    void aSnapshotReportsTheVersionIdAndTheLatestTagsForPolicies() {
+        at.broadcast(() ->
+                new ApplyBucketRules(
+                        at.command(),
+                        at.bucket,
+                        new BucketRules(1, BucketVersioning.ENABLED, false, null)));
+        at.putPack("k");
+        VersionName name = at.current("k").name();
+        BucketId id = clones.snapshot(at.bucket, "s");
+        at.metadata.execute(
+                new TagObject(at.command(), at.bucket, "k", null, Map.of("hold", "1"), at.nowMs));
+        at.delete("k");
+        assertThat(at.metadata.find(id, "k", name).latestTags())
+                .containsExactly(Map.of("hold", "1"));
+
+        at.metadata.execute(
+                new RestoreFromSnapshot(
+                        at.command(), at.bucket, "k", id, null, RequestOrigin.UNKNOWN));
+        assertThat(
+                        at.metadata
+                                .execute(
+                                        new EraseObject(
+                                                at.command(), at.bucket, "k", name, "test", false))
+                                .toString())
+                .contains("erase all versions");
+    }
+
+    @Test
+    void aRestoreUndoesAChangeOfTheEncryptionKey() {
+        at.putPack("k");
+        ObjectRow row = at.current("k");
+        BucketId id = clones.snapshot(at.bucket, "s");
+        at.metadata.execute(
+                new UpdateEncryption(
+                        at.command(),
+                        at.bucket,
+                        "k",
+                        null,
+                        row.id(),
+                        new Encryption.KmsEncryption("other", "", false),
+                        row.version().body().dataKeys(),
+                        at.nowMs));
+        assertThat(at.current("k").version().encryption()).isNotNull();
+        new PointInTimeRestore(
+                        at.metadata,
+                        new BucketRow(
+                                "b",
+                                at.bucket,
+                                "",
+                                "",
+                                0,
+                                new BucketState.BucketActive(),
+                                at.command()),
+                        "",
+                        id,
+                        UUID::randomUUID)
+                .run(
+                        false,
+                        new PointInTimeRestore.Progress() {
+                            @Override
+                            public void step(PointInTimeRestore.Step step) {}
+
+                            @Override
+                            public void keysScanned(long keyCount) {}
+                        });
+        assertThat(at.current("k").version().encryption()).isNull();
+    }
+
+    @Test
+    void aForkWithLifecycleRulesGetsRowsForThemToFind() {
+        IntStream.range(0, 500).forEach(i -> at.put("k" + i, at.inline(), 0));
+        BucketId fork = clones.fork(at.bucket, null, "fork");
+        at.broadcast(() ->
+                new ApplyBucketRules(
+                        at.command(),
+                        fork,
+                        new BucketRules(1, BucketVersioning.UNVERSIONED, false, null),
+                        ReplicationQueueTest.EXPIRES_NONCURRENT,
+                        null));
+        collect();
+        assertThat(at.objects.stream().mapToInt(task -> task.rows("o").size()).sum())
+                .isEqualTo(1_000);
+        assertThat(at.metadata.size(List.of(fork))).isEqualTo(at.metadata.size(List.of(at.bucket)));
+    }
+
+    private void collect() {
+        for (int pass = 0; new CloneCollector(clones, _ -> true).run(at.nowMs).hasMore(); pass++) {
+            assertThat(pass).isLessThan(10);
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.cyxcloud.placement.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.bucket.BucketRules;
+import io.cyxcloud.events.bucket.BucketVersioning;
+import io.cyxcloud.events.bucket.Lifecycle;
+import io.cyxcloud.events.bucket.LifecycleFilter;
+import io.cyxcloud.events.bucket.LifecycleRule;
+import io.cyxcloud.events.bucket.TransitionMinimum;
+import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
+import io.cyxcloud.events.object.ObjectCommand.RecordReplication;
+import io.cyxcloud.events.object.ObjectCommand.TagObject;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.ReplicaOrigin;
+import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.query.ListedVersion;
+import io.cyxcloud.events.query.MetadataQuery.FindUnreplicated;
+import io.cyxcloud.events.query.Unreplicated;
+import io.cyxcloud.events.query.VersionsQuery;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.ReplicationState;
+import io.cyxcloud.events.value.ReplicationStatus;
+import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.testkit.Seeds;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the queue from which the recovery point follows, and the placement of replicas. */
+final class ReplicationQueueTest {
+    static final Lifecycle EXPIRES_NONCURRENT =
+            new Lifecycle(
+                    List.of(
+                            new LifecycleRule(
+                                    "r",
+                                    true,
+                                    LifecycleFilter.ofPrefix(null),
+                                    false,
+                                    null,
+                                    1,
+                                    0,
+                                    0,
+                                    List.of(),
+                                    List.of())),
+                    TransitionMinimum.ALL_STORAGE_CLASSES_128K,
+                    1_000);
+
+    private final PackFixture at;
+
+    ReplicationQueueTest(@TempDir Path directory) {
+        at = new PackFixture(directory);
+        at.broadcast(() ->
+                new ApplyBucketRules(
+                        at.command(),
+                        at.bucket,
+                        new BucketRules(1, BucketVersioning.ENABLED, false, null, true),
+                        EXPIRES_NONCURRENT,
+                        null));
+    }
+
+    @Test
+    void aVersionStaysQueuedBeyondTheHistoryAndItsExpiration() {
+        at.putPack("k");
+        long writtenMs = at.nowMs;
+        ObjectRow first = at.current("k");
+        at.delete("k");
+        at.advance(600);
+        at.objects.forEach(FoldTask::restart);
+        at.metadata.execute(new ExpireVersion(at.command(), at.bucket, "k", first.name()));
+        assertThat(queued()).containsExactly(writtenMs, writtenMs + 1);
+
+        complete(first);
+        at.metadata.execute(new ExpireVersion(at.command(), at.bucket, "k", first.name()));
+        assertThat(at.metadata.find(at.bucket, "k", first.name()).row()).isNull();
+        assertThat(queued()).containsExactly(writtenMs + 1);
+    }
+
+    @Test
+    void aChangeDuringTheCopyKeepsTheVersionQueued() {
+        at.putPack("k");
+        ObjectRow sent = at.current("k");
+        at.metadata.execute(
+                new TagObject(at.command(), at.bucket, "k", null, Map.of("a", "b"), at.nowMs));
+        complete(sent);
+        assertThat(queued()).hasSize(1);
+        complete(at.current("k"));
+        assertThat(at.objects).allMatch(task -> task.rows("Qq").isEmpty());
+    }
+
+    @Test
+    void aClockThatIsSetBackDoesNotAdvanceTheRecoveryPoint() {
+        at.nowMs -= 30 * PackFixture.MINUTE_MS;
+        at.putPack("k");
+        assertThat(queued()).containsExactly(at.nowMs);
+    }
+
+    @Test
+    void replicasTakeTheirPositionsInAnyOrderAndOnlyOnce() {
+        long seed = Seeds.next();
+        List<Integer> order =
+                new ArrayList<>(IntStream.range(0, 40).map(i -> 1 + i / 2).boxed().toList());
+        Collections.shuffle(order, new Random(seed));
+        for (int sequence : order) {
+            var condition =
+                    new WriteCondition.Imported(
+                            null, "", null, new ReplicaOrigin(sequence, name(sequence)));
+            at.metadata.execute(
+                    sequence % 3 == 0
+                            ? new DeleteObject(at.command(), at.bucket, "k", condition, 1)
+                            : new CommitObject(
+                                    at.command(),
+                                    at.bucket,
+                                    "k",
+                                    new ObjectVersion(
+                                            new VersionId(at.command().value()),
+                                            PackFixture.ENTRY_BYTES,
+                                            "e",
+                                            1,
+                                            "COMPACT",
+                                            Map.of(),
+                                            Map.of(),
+                                            Map.of(),
+                                            at.inline()),
+                                    condition));
+        }
+        assertThat(
+                        at.metadata
+                                .versions(new VersionsQuery(at.bucket, "", "", "", null, 100))
+                                .entries()
+                                .reversed())
+                .as("seed %d", seed)
+                .extracting(ListedVersion::name)
+                .isEqualTo(
+                        IntStream.rangeClosed(1, 20).mapToObj(ReplicationQueueTest::name).toList());
+        assertThat(queued()).isEmpty();
+        order.forEach(sequence ->
+                at.metadata.execute(
+                        new DeleteObject(
+                                at.command(),
+                                at.bucket,
+                                "k",
+                                new Always(),
+                                at.nowMs,
+                                name(sequence),
+                                false)));
+        assertThat(at.objects).as("seed %d", seed).allMatch(task -> task.rows("Uiov").isEmpty());
+    }
+
+    private static VersionName name(int sequence) {
+        return VersionName.of(
+                sequence, new VersionId(new UUID(1, sequence)), sequence == 1, sequence % 3 == 2);
+    }
+
+    private void complete(ObjectRow row) {
+        ReplicationState seen = Objects.requireNonNull(row.replication());
+        at.metadata.execute(
+                new RecordReplication(
+                        at.command(),
+                        at.bucket,
+                        "k",
+                        new ExactVersion(row.sequence(), row.id()),
+                        seen.with(ReplicationStatus.COMPLETED, seen.revision()),
+                        RequestOrigin.UNKNOWN));
+    }
+
+    private List<Long> queued() {
+        return IntStream.range(0, PackFixture.OBJECT_PARTITIONS)
+                .boxed()
+                .flatMap(partition ->
+                        at
+                                .metadata
+                                .unreplicated(
+                                        new FindUnreplicated(partition, at.bucket, Bytes.EMPTY, 10))
+                                .versions()
+                                .stream())
+                .map(Unreplicated::sinceMs)
+                .toList();
+    }
+}

@@ -1,0 +1,137 @@
+package io.cyxcloud.s3.request;
+
+import io.cyxcloud.events.object.ObjectCommand.ClaimKey;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
+import io.cyxcloud.events.object.ObjectCommand.ForKey;
+import io.cyxcloud.events.object.ObjectCommand.ForVersion;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.query.ListQuery;
+import io.cyxcloud.events.query.ObjectPage;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.ingest.api.BodySink;
+import io.cyxcloud.placement.api.FoundVersion;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.s3.auth.AuthorizedBucket;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/**
+ * Connects a bucket to the source of its migration. The source decides about a key until a client
+ * changes it here. The key is then copied and <i>claimed</i>, and from then on only this cluster
+ * decides (D413).
+ *
+ * <p>Blocking and thread-safe. A source that fails causes ServiceUnavailable, never a missing key.
+ */
+public interface ReadThrough {
+    ReadThrough NONE = (_, _) -> Optional.empty();
+
+    /**
+     * With this header, the root key sees only what this cluster has, and cannot change claimed
+     * keys.
+     */
+    String HEADER = "x-cyx-migration";
+
+    /** The header's value in a read-through, whose writes must end when the bucket is detached. */
+    String BACKFILL = "backfill";
+
+    /** Its value otherwise. */
+    String LOCAL = "local";
+
+    /** The source of one bucket. */
+    interface Source {
+        /** The stream in the body of an object that must be {@link #read} from the source. */
+        StreamId REMOTE = new StreamId(new UUID(0, 0));
+
+        /** Returns whether the migration has copied every key. */
+        boolean isCopied();
+
+        /** Returns a key's current object, without copying it. */
+        FoundVersion find(String key);
+
+        /** Writes a range of a {@link #REMOTE} object to a sink. */
+        void read(String key, ObjectVersion version, long offset, long length, BodySink sink)
+                throws IOException;
+
+        /** Returns a page of the keys of both sides. */
+        ObjectPage list(ListQuery query);
+
+        /** Copies all versions of a key, unless it is claimed. */
+        void pull(String key);
+    }
+
+    /** Returns a bucket's source, if it reads through to one. */
+    Optional<Source> source(Metadata metadata, BucketRow bucket);
+
+    /** Returns the source that applies to a request's own bucket. */
+    static Optional<Source> of(S3Call call) {
+        return of(call, Objects.requireNonNull(call.target()));
+    }
+
+    /** Returns the source that applies to a bucket in a request. */
+    static Optional<Source> of(S3Call call, AuthorizedBucket bucket) {
+        return isMigration(call) || bucket.isSnapshot()
+                ? Optional.empty()
+                : call.backend().readThrough().source(call.backend().metadata(), bucket.row());
+    }
+
+    /** Returns whether a migration sent the request, or throws if its header is not acceptable. */
+    static boolean isMigration(S3Call call) {
+        String value = call.headers().first(HEADER);
+        if (value != null && !call.caller().root()) {
+            throw S3Error.ACCESS_DENIED.failure("Only the root key may use " + HEADER + ".");
+        }
+        if (value != null && !value.equals(LOCAL) && !value.equals(BACKFILL)) {
+            throw Parameters.invalid(HEADER, value, "Expected local or backfill.");
+        }
+        return value != null;
+    }
+
+    /**
+     * Must precede each command of a request. It claims the key, or keeps a migration from undoing
+     * a client's change.
+     */
+    static void beforeWrite(S3Call call, ForKey command) {
+        if (!(command instanceof CommitObject
+                || command instanceof CompleteUpload
+                || command instanceof ForVersion)) {
+            return;
+        }
+        Backend backend = call.backend();
+        Metadata metadata = backend.metadata();
+        Supplier<Optional<Source>> source =
+                () ->
+                        metadata.resolve(call.bucketName())
+                                .flatMap(row -> backend.readThrough().source(metadata, row));
+        if (!isMigration(call)) {
+            source.get().ifPresent(found -> claim(backend, found, command));
+        } else if ((BACKFILL.equals(call.headers().first(HEADER)) && source.get().isEmpty())
+                // The partition itself rejects an import of a claimed key.
+                || (!ImportHeaders.areGiven(call.headers())
+                        && metadata.isClaimed(command.bucket(), command.key()))) {
+            throw S3Error.PRECONDITION_FAILED.failure(
+                    "The key no longer follows the migration's source.");
+        }
+    }
+
+    /** Makes this cluster responsible for the key of a command. */
+    static void claim(Backend backend, Source source, ForKey command) {
+        if (!backend.metadata().isClaimed(command.bucket(), command.key())) {
+            source.pull(command.key());
+            var _ =
+                    S3ErrorMapper.accepted(
+                            backend.metadata()
+                                    .execute(
+                                            new ClaimKey(
+                                                    backend.commandId(),
+                                                    command.bucket(),
+                                                    command.key(),
+                                                    command.origin())));
+        }
+    }
+}
