@@ -385,10 +385,11 @@ class ErasedDataIT {
 
     /** Returns a random string that the search looks for. */
     private String token(String name) {
-        byte[] bytes = new byte[18];
+        byte[] bytes = new byte[27];
         random.nextBytes(bytes);
         String token = Base64.getUrlEncoder().encodeToString(bytes);
-        search.add(name, token.getBytes(StandardCharsets.US_ASCII));
+        // An LZ4 match of the surrounding field can extend into either end of the token by chance.
+        search.add(name, token.substring(6, 30).getBytes(StandardCharsets.US_ASCII));
         return token;
     }
 
