@@ -83,6 +83,30 @@ public record Roster(UUID cluster, CurrentLog log, List<MachineEntry> machines) 
         return names;
     }
 
+    /**
+     * Describes the member disks of all machines that are out of service.
+     *
+     * @param problems those of the directories of machine {@code self}; each starts with the path
+     */
+    public List<String> diskFaults(int self, List<String> problems) {
+        List<String> faults = new ArrayList<>();
+        for (MachineEntry machine : members()) {
+            for (DiskEntry disk : machine.memberDisks()) {
+                String prefix = "disk " + machine.nameOf(disk) + " at ";
+                Optional<String> problem =
+                        problems.stream()
+                                .filter(one ->
+                                        machine.number() == self
+                                                && one.startsWith(disk.path() + " "))
+                                .findFirst();
+                if (problem.isPresent() || disk.state() == DiskState.FAILED) {
+                    faults.add(prefix + problem.orElse(disk.path() + " is out of service"));
+                }
+            }
+        }
+        return faults;
+    }
+
     /** Returns {@code host:port} of each member's metadata instance. */
     public List<String> queryEndpoints() {
         return members().stream()

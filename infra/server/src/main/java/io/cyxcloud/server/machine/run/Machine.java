@@ -77,6 +77,7 @@ public final class Machine implements AutoCloseable {
     private final StartupWatch startup;
     private final Departure departure;
     private volatile @Nullable MachineRoles roles;
+    private volatile @Nullable LogReplicas logReplicas;
     private @Nullable ProcessContext context;
     private int disklessRounds;
 
@@ -153,6 +154,7 @@ public final class Machine implements AutoCloseable {
         connectToPeers();
         CyxConfig shared = plan.shared().load();
         LogReplicas replicas = startLog(shared);
+        logReplicas = replicas;
         var _ = parts.<AutoCloseable>add(this::stopRoles);
         LocalRoles process = logUsers.add(new LocalRoles("server", shared, startup, onFailure));
         stopOnNewLog();
@@ -262,6 +264,20 @@ public final class Machine implements AutoCloseable {
             }
         }
         return problems;
+    }
+
+    /**
+     * Returns the faults that this machine knows without the log. Each names its disk, machine or
+     * link, and keeps the status from being healthy. Thread-safe; does not block.
+     */
+    public List<String> findings() {
+        List<String> findings =
+                new ArrayList<>(roster().diskFaults(self().number(), files.disks().problems()));
+        LogReplicas replicas = logReplicas;
+        if (replicas != null) {
+            replicas.pending().ifPresent(findings::add);
+        }
+        return findings;
     }
 
     /** Describes the scheme, the capacity and what may fail. The machine must have started. */

@@ -113,6 +113,19 @@ class RosterTest {
                 .containsExactly(new Retirement(old, null));
     }
 
+    @Test
+    void onlyMemberDisksHaveFaults() {
+        List<String> problems = List.of("/a hangs");
+        assertThat(TWO.diskFaults(1, problems)).containsExactly("disk m1-d1 at /a hangs");
+        assertThat(withFirstDisk(DiskState.FAILED).diskFaults(2, List.of()))
+                .containsExactly("disk m1-d1 at /a is out of service");
+        assertThat(withFirstDisk(DiskState.RETIRED).diskFaults(1, problems)).isEmpty();
+    }
+
+    private static Roster withFirstDisk(DiskState state) {
+        return TWO.withMachine(1, entry -> entry.withDisk(1, disk -> disk.withState(state)));
+    }
+
     private static NodeInfo node(NodeId id, @Nullable AdminState state) {
         return new NodeInfo(
                 id,
