@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests atomicity and permissions. {@code PowerCutIT} checks durability on a real file system. */
+/** Tests atomicity and permissions. {@code ServerFaultsIT} checks durability on ext4. */
 class DurableFilesTest {
     @Test
     void replacesContentAndKeepsSecretsPrivate(@TempDir Path root) throws IOException {

@@ -10,7 +10,6 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
@@ -77,7 +76,7 @@ class LinearizabilityIT {
             List<Thread> clients = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
                 RegisterClient client =
-                        new RegisterClient(i, gateways, BUCKET, history, random.nextLong());
+                        new RegisterClient(i, () -> gateways, BUCKET, history, random.nextLong());
                 clients.add(
                         Thread.ofPlatform()
                                 .uncaughtExceptionHandler(
@@ -92,7 +91,7 @@ class LinearizabilityIT {
                     client.join();
                 }
             }
-            new RegisterClient(CLIENTS, gateways, BUCKET, history, seed).readAll();
+            new RegisterClient(CLIENTS, () -> gateways, BUCKET, history, seed).readAll();
             gateways.forEach(S3AsyncClient::close);
         }
         assertThat(clientFailure.get()).as("uncaught client failure").isNull();
@@ -240,20 +239,8 @@ class LinearizabilityIT {
                                 history.count() - history.unknownCount(),
                                 history.unknownCount(),
                                 outages));
-        Path file = Path.of("target", "linearizability-" + seed + ".txt");
-        history.write(file);
-        for (String key : history.keys()) {
-            Collection<Operation> operations = history.of(key);
-            if (!LinearizabilityChecker.isLinearizable(operations)) {
-                StringBuilder anomaly = new StringBuilder();
-                LinearizabilityChecker.shortestAnomaly(operations)
-                        .forEach(one -> anomaly.append("\n  ").append(one));
-                throw new AssertionError(
-                        "seed %d, %s is not linearizable, all in %s:%s"
-                                .formatted(seed, key, file, anomaly));
-            }
-        }
-
+        history.write(Path.of("target", "linearizability-" + seed + ".txt"));
+        history.check();
         assertThat(history.count()).as("operations").isGreaterThan(OPERATIONS_MIN);
     }
 

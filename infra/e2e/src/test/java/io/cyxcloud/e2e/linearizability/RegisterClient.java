@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.core.async.AsyncResponseTransformer;
@@ -23,7 +24,7 @@ final class RegisterClient {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
 
     private final int number;
-    private final List<S3AsyncClient> gateways;
+    private final Supplier<List<S3AsyncClient>> gateways;
     private final String bucket;
     private final RegisterHistory history;
     private final Random random;
@@ -31,7 +32,7 @@ final class RegisterClient {
 
     RegisterClient(
             int number,
-            List<S3AsyncClient> gateways,
+            Supplier<List<S3AsyncClient>> gateways,
             String bucket,
             RegisterHistory history,
             long seed) {
@@ -42,9 +43,13 @@ final class RegisterClient {
         this.random = new Random(seed);
     }
 
-    /** Performs one random operation. */
+    /** Performs one random operation, unless there is no gateway. */
     void step() {
-        S3AsyncClient gateway = gateways.get(random.nextInt(gateways.size()));
+        List<S3AsyncClient> all = gateways.get();
+        if (all.isEmpty()) {
+            return;
+        }
+        S3AsyncClient gateway = all.get(random.nextInt(all.size()));
         String key = history.keys().get(random.nextInt(history.keys().size()));
         switch (random.nextInt(10)) {
             case 0, 1 -> write(gateway, key, new Call.Put(history.newValue()));
@@ -58,7 +63,7 @@ final class RegisterClient {
 
     /** Reads every key. */
     void readAll() {
-        for (S3AsyncClient gateway : gateways) {
+        for (S3AsyncClient gateway : gateways.get()) {
             history.keys().forEach(key -> read(gateway, key));
             list(gateway);
         }
@@ -70,7 +75,7 @@ final class RegisterClient {
         return seen == Register.ABSENT ? new Call.Create(value) : new Call.Replace(seen, value);
     }
 
-    private void write(S3AsyncClient gateway, String key, Call call) {
+    void write(S3AsyncClient gateway, String key, Call call) {
         long startNs = System.nanoTime();
         CallResult response = execute(gateway, key, call);
         long endNs = response instanceof CallResult.Unknown ? Operation.NEVER : System.nanoTime();
@@ -130,7 +135,7 @@ final class RegisterClient {
         long startNs = System.nanoTime();
         try {
             Map<String, Integer> listed = new HashMap<>();
-            await(gateway.listObjectsV2(b -> b.bucket(bucket)))
+            await(gateway.listObjectsV2(b -> b.bucket(bucket).prefix(RegisterHistory.PREFIX)))
                     .contents()
                     .forEach(one -> listed.put(one.key(), history.valueOf(one.eTag())));
             for (String key : history.keys()) {

@@ -25,13 +25,15 @@ import java.util.stream.IntStream;
  * number. Thread-safe.
  */
 final class RegisterHistory {
+    static final String PREFIX = "key-";
+
     private final Map<String, Queue<Operation>> byKey = new ConcurrentHashMap<>();
     private final Map<String, Integer> byEtag = new ConcurrentHashMap<>();
     private final AtomicInteger values = new AtomicInteger();
     private final List<String> keys;
 
     RegisterHistory(int keyCount) {
-        keys = IntStream.range(0, keyCount).mapToObj(i -> "key-" + i).toList();
+        keys = IntStream.range(0, keyCount).mapToObj(i -> PREFIX + i).toList();
         keys.forEach(key -> byKey.put(key, new ConcurrentLinkedQueue<>()));
     }
 
@@ -85,6 +87,18 @@ final class RegisterHistory {
             }
         }
         return longest;
+    }
+
+    /** Fails with the shortest anomaly unless each key is linearizable. No call may be running. */
+    void check() {
+        for (String key : keys) {
+            if (!LinearizabilityChecker.isLinearizable(of(key))) {
+                StringBuilder anomaly = new StringBuilder(key + " is not linearizable:");
+                LinearizabilityChecker.shortestAnomaly(of(key))
+                        .forEach(one -> anomaly.append("\n  ").append(one));
+                throw new AssertionError(anomaly);
+            }
+        }
     }
 
     /** Writes the history for inspection, one operation per line, sorted by key and start time. */

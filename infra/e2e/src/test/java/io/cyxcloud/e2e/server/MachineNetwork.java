@@ -35,12 +35,6 @@ final class MachineNetwork implements AutoCloseable {
             ip -n $1 route add default via $3
             """;
 
-    private static final String PARTITION =
-            """
-            ip netns exec $1 iptables -A INPUT -i eth0 ! -s $2 -j DROP
-            ip netns exec $1 iptables -A OUTPUT -o eth0 ! -d $2 -j DROP
-            """;
-
     private final String name = "cyxs" + ProcessHandle.current().pid();
 
     /** From the range that RFC 2544 reserves for tests. */
@@ -53,9 +47,9 @@ final class MachineNetwork implements AutoCloseable {
     MachineNetwork() throws IOException {
         addNamespace(name);
         try {
-            run(SWITCH, name, testAddress);
+            Shell.script(SWITCH, name, testAddress);
         } catch (IOException | AssertionError e) {
-            run("ip netns del $1", name);
+            Shell.script("ip netns del $1", name);
             throw e;
         }
     }
@@ -64,44 +58,44 @@ final class MachineNetwork implements AutoCloseable {
     String addMachine() throws IOException {
         String machine = name + "-" + namespaces.size();
         addNamespace(machine);
-        run(MACHINE, name, machine);
+        Shell.script(MACHINE, name, machine);
         return machine;
     }
 
     /** Replaces a machine's IP address with one that has not been used, and returns that. */
     String assignAddress(String machine) throws IOException {
         String address = subnet + ++addressCount;
-        run(ADDRESS, machine, address, testAddress);
+        Shell.script(ADDRESS, machine, address, testAddress);
         return address;
     }
 
-    /** Silently drops all packets between a machine and the others. The test still reaches it. */
-    void partition(String machine) throws IOException {
-        run(PARTITION, machine, testAddress);
+    /**
+     * Drops packets as they arrive at a machine, so that the sender sees no error.
+     *
+     * @param match additional options of iptables that select the packets
+     */
+    void drop(String fromAddress, String machine, String match) throws IOException {
+        Shell.script(
+                "ip netns exec $1 iptables -A INPUT -s $2 $3 -j DROP", machine, fromAddress, match);
     }
 
-    void heal(String machine) throws IOException {
-        run("ip netns exec $1 iptables -F", machine);
+    /** Drops no more packets. */
+    void heal() throws IOException {
+        Shell.script("for one; do ip netns exec $one iptables -F; done", namespaces.toArray());
     }
 
     /** Removes everything. The machines' processes must have ended. */
     @Override
     public void close() throws IOException {
         // The kernel removes a namespace's links later, and the next test needs the name at once.
-        run("ip link del $1", name);
+        Shell.script("ip link del $1", name);
         for (String namespace : namespaces) {
-            run("ip netns del $1", namespace);
+            Shell.script("ip netns del $1", namespace);
         }
     }
 
     private void addNamespace(String namespace) throws IOException {
-        run("ip netns add $1", namespace);
+        Shell.script("ip netns add $1", namespace);
         namespaces.add(namespace);
-    }
-
-    private static void run(String script, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of("sh", "-ec", script, "sh"));
-        command.addAll(List.of(arguments));
-        Shell.run(command.toArray(String[]::new));
     }
 }

@@ -29,7 +29,7 @@ final class ServerCluster implements AutoCloseable {
     static final String BUCKET = "load";
 
     /** The documented time within which requests resume. Only the long profile asserts it. */
-    private static final Duration OUTAGE_MAX = Duration.ofSeconds(15);
+    static final Duration OUTAGE_MAX = Duration.ofSeconds(15);
 
     /** Brings background work forward. Failure detection and failover keep their defaults. */
     private static final List<String> OPTIONS =
@@ -53,14 +53,15 @@ final class ServerCluster implements AutoCloseable {
 
     private static final long LAST_BYTES_TO_ENCODE = 32L << 20;
 
-    /** Receives the servers' output after a failure. */
-    private static final Path KEPT_LOGS = Path.of("target", "server-logs");
+    /** Receives a directory with the servers' output for each cluster. */
+    private static final Path KEPT_LOGS = Path.of(System.getProperty("logs", "target/server-logs"));
 
     /** A server and its place in the network. */
     final class Machine {
         private final String namespace = network.addMachine();
         private final TestServer server;
-        private String address = network.assignAddress(namespace);
+        private final List<DiskImage> images = new ArrayList<>();
+        private volatile String address = network.assignAddress(namespace);
 
         private Machine(List<String> wrapper, List<String> javaFlags) throws IOException {
             List<String> command = new ArrayList<>(wrapper);
@@ -76,23 +77,22 @@ final class ServerCluster implements AutoCloseable {
             return server;
         }
 
+        List<DiskImage> images() {
+            return List.copyOf(images);
+        }
+
         URI endpoint() {
             return URI.create("http://" + address + ":9000");
         }
 
         /** Starts the server, and returns at once. */
         void start(String... options) throws IOException {
-            server.start(Stream.concat(OPTIONS.stream(), Stream.of(options)).toList());
+            server.start(Stream.concat(settings.stream(), Stream.of(options)).toList());
         }
 
-        void partition() throws IOException {
-            network.partition(namespace);
-            TestServer.report(this + " is cut off");
-        }
-
-        void heal() throws IOException {
-            network.heal(namespace);
-            TestServer.report(this + " is connected again");
+        /** Drops the packets from another machine that match these options of iptables. */
+        void dropFrom(Machine sender, String match) throws IOException {
+            network.drop(sender.address, namespace, match);
         }
 
         void changeAddress() throws IOException {
@@ -106,6 +106,8 @@ final class ServerCluster implements AutoCloseable {
     }
 
     private final Path directory;
+    private final List<String> settings;
+    private final boolean onImages;
     private final Path launcher;
     private final MachineNetwork network;
     private final List<Machine> machines = new ArrayList<>();
@@ -115,10 +117,36 @@ final class ServerCluster implements AutoCloseable {
     private String lastWait = "";
     private boolean finished;
 
+    /** Creates a cluster on plain directories, whose background work starts early. */
     ServerCluster(Path directory) throws IOException {
+        this(directory, OPTIONS, false);
+    }
+
+    private ServerCluster(Path directory, List<String> settings, boolean onImages)
+            throws IOException {
+        this.settings = settings;
+        this.onImages = onImages;
         this.directory = directory;
         this.launcher = TestInstallation.create(directory.resolve("installation"));
         this.network = new MachineNetwork();
+    }
+
+    /** Creates a cluster with the default settings, in which each disk is a {@link DiskImage}. */
+    static ServerCluster onImages(Path directory) throws IOException {
+        return new ServerCluster(directory, List.of(), true);
+    }
+
+    List<Machine> machines() {
+        return List.copyOf(machines);
+    }
+
+    /** Returns the machines that receive requests. */
+    List<Machine> serving() {
+        return List.copyOf(serving);
+    }
+
+    void healNetwork() throws IOException {
+        network.heal();
     }
 
     /** Starts the first machine. */
@@ -139,7 +167,11 @@ final class ServerCluster implements AutoCloseable {
     }
 
     void startLoad() {
-        load = new VerifiedLoad(endpoints(), BUCKET, Seeds.next());
+        startLoad(Seeds.next());
+    }
+
+    void startLoad(long seed) {
+        load = new VerifiedLoad(endpoints(), BUCKET, seed);
         var _ = awaitRound("load started");
     }
 
@@ -160,10 +192,12 @@ final class ServerCluster implements AutoCloseable {
         return serving.getFirst().server;
     }
 
-    /** Sends no more requests to a machine. */
+    /** Sends no more requests to a machine, unless it is the last one. */
     void withdraw(Machine machine) {
-        serving.remove(machine);
-        load().use(endpoints());
+        if (serving.size() > 1) {
+            serving.remove(machine);
+            load().use(endpoints());
+        }
     }
 
     /** Waits until a machine has started, and sends requests to it. */
@@ -254,7 +288,7 @@ final class ServerCluster implements AutoCloseable {
         ConditionFactory polling =
                 await().atMost(TestServer.WAIT_MAX)
                         .pollInterval(Duration.ofMillis(250))
-                        .failFast(() -> serving.forEach(machine -> machine.server.requireAlive()));
+                        .failFast(this::requireNoFailure);
         // The console starts after the gateway.
         try (ConsoleClient client =
                 polling.ignoreExceptionsInstanceOf(IOException.class)
@@ -273,6 +307,14 @@ final class ServerCluster implements AutoCloseable {
             });
         }
         return latest[0];
+    }
+
+    /** Fails if a server that receives requests has exited, or has given a wrong response. */
+    void requireNoFailure() {
+        serving.forEach(machine -> machine.server.requireAlive());
+        if (load != null) {
+            load.requireNoViolation();
+        }
     }
 
     private void reportWait(AssertionError unmet) {
@@ -308,9 +350,13 @@ final class ServerCluster implements AutoCloseable {
                 load.close();
             }
             for (Machine machine : machines) {
+                for (DiskImage image : machine.images) {
+                    image.thaw();
+                }
                 machine.server.close();
-                if (!finished) {
-                    keepOutput(machine);
+                keepOutput(machine);
+                for (DiskImage image : machine.images) {
+                    image.close();
                 }
             }
         }
@@ -322,9 +368,10 @@ final class ServerCluster implements AutoCloseable {
         for (Path output : machine.server.outputFiles()) {
             Files.copy(output, kept.resolve(output.getFileName()));
         }
-        System.out.printf(
-                "The output of %s is in %s, and ends with:%n%s%n",
-                machine, kept, machine.server.outputTail());
+        System.out.printf("The output of %s is in %s%n", machine, kept);
+        if (!finished) {
+            System.out.println(machine.server.outputTail());
+        }
     }
 
     private List<URI> endpoints() {
@@ -336,6 +383,11 @@ final class ServerCluster implements AutoCloseable {
         Machine machine = new Machine(wrapper, javaFlags);
         machines.add(machine);
         machine.server.addDisks(diskCount);
+        if (onImages) {
+            for (Path disk : machine.server.disks()) {
+                machine.images.add(new DiskImage(disk));
+            }
+        }
         return machine;
     }
 }

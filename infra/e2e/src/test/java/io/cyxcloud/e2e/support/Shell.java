@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
 
 /** Runs system commands for fault tests. */
 public final class Shell {
@@ -16,6 +17,15 @@ public final class Shell {
         assertThat(process.onExit().join().exitValue())
                 .as("%s: %s", String.join(" ", command), output)
                 .isZero();
+    }
+
+    /** Like {@link #run}, for a script that ends at its first error. */
+    public static void script(String script, Object... arguments) throws IOException {
+        run(
+                Stream.concat(
+                                Stream.of("sh", "-ec", script, "sh"),
+                                Stream.of(arguments).map(String::valueOf))
+                        .toArray(String[]::new));
     }
 
     /** Sends a signal, such as {@code STOP}. */

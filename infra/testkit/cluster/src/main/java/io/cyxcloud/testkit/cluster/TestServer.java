@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.server.config.ConfigKey;
 import io.cyxcloud.server.pki.RootCredentials;
+import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +17,7 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One machine of a test: its disks, and the {@code cyxcloud server} process that runs on them. It
- * can be started again after it has ended. For one thread.
+ * can be started again after it has ended. For one thread, except for {@link #isAlive}.
  */
 public final class TestServer implements AutoCloseable {
     /** Bounds every wait. It is far above normal times, because a test machine may stall. */
@@ -33,6 +35,13 @@ public final class TestServer implements AutoCloseable {
     public static final RootCredentials ROOT = new RootCredentials("admin", "password");
 
     private static final int OUTPUT_SHOWN_MAX = 8_000;
+
+    /** The logging configuration of the tests would write to a command's standard output. */
+    private static final List<String> COMMAND_FLAGS =
+            List.of(
+                    "-Dlogback.configurationFile=logback.xml",
+                    "-XX:+UnlockDiagnosticVMOptions",
+                    "-XX:-BytecodeVerificationRemote");
 
     /**
      * The outcome of a command.
@@ -46,7 +55,8 @@ public final class TestServer implements AutoCloseable {
     private final List<String> javaFlags;
     private final Path directory;
     private final List<Path> disks = new ArrayList<>();
-    private @Nullable Process process;
+    private Map<String, String> environment = Map.of();
+    private volatile @Nullable Process process;
     private int startCount;
 
     /**
@@ -83,6 +93,21 @@ public final class TestServer implements AutoCloseable {
         return List.copyOf(disks);
     }
 
+    /** Sets additional environment variables for the following starts. */
+    public void setEnvironment(Map<String, String> variables) {
+        environment = Map.copyOf(variables);
+    }
+
+    /** Returns the latest server process. */
+    public ProcessHandle process() {
+        return Objects.requireNonNull(process).toHandle();
+    }
+
+    /** Removes what a reboot removes. The server must have ended. */
+    public void clearRunDirectory() throws IOException {
+        DirectoryTree.delete(directory.resolve("run/cyxcloud"));
+    }
+
     /** Starts the server on all disks, and returns at once. */
     public void start(List<String> options) throws IOException {
         assertThat(isAlive()).as("%s is already running", this).isFalse();
@@ -92,6 +117,7 @@ public final class TestServer implements AutoCloseable {
         startCount++;
         report("starting " + this);
         ProcessBuilder builder = builder(arguments, javaFlags);
+        builder.environment().putAll(environment);
         builder.environment().put("CYXCLOUD_ROOT_ACCESS_KEY", ROOT.accessKey());
         builder.environment().put("CYXCLOUD_ROOT_SECRET_KEY", ROOT.secret());
         process =
@@ -139,7 +165,7 @@ public final class TestServer implements AutoCloseable {
         Path output = directory.resolve("command.out");
         Path errors = directory.resolve("command.err");
         Process command =
-                builder(List.of(arguments), List.of())
+                builder(List.of(arguments), COMMAND_FLAGS)
                         .redirectOutput(output.toFile())
                         .redirectError(errors.toFile())
                         .start();

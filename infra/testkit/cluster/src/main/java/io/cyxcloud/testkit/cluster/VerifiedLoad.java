@@ -41,7 +41,10 @@ public final class VerifiedLoad implements AutoCloseable {
     private static final int INLINE_BYTES_MAX = 16 << 10;
     private static final int PART_BYTES = 5 << 20;
     private static final int READERS_AT_END = 8;
-    private static final long RETRY_MS = 100;
+    private static final long POLL_MS = 100;
+
+    /** Faster retries would take much CPU time from a server that is starting. */
+    private static final long RETRY_MS = 500;
 
     /** Requests that take longer are printed. */
     private static final Duration SLOW = Duration.ofSeconds(5);
@@ -54,6 +57,8 @@ public final class VerifiedLoad implements AutoCloseable {
         SMALL(1, 1_500, 3),
         STREAMED(1, 6_000, 1),
         MULTIPART(1, 60_000, 1),
+        /** Deletes or overwrites a new object. */
+        CHANGE(1, 2_000, 2),
         READ(2, 800, 8);
 
         private final int clientCount;
@@ -88,11 +93,12 @@ public final class VerifiedLoad implements AutoCloseable {
     private final String bucket;
     private final Map<URI, TestBucketClient> connections = new ConcurrentHashMap<>();
     private final List<Stored> acknowledged = new CopyOnWriteArrayList<>();
-    private final Set<String> attempted = ConcurrentHashMap.newKeySet();
+    private final Set<String> deleted = ConcurrentHashMap.newKeySet();
     private final Set<String> errors = ConcurrentHashMap.newKeySet(); // the kinds that were printed
     private final List<Client> clients = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicInteger turn = new AtomicInteger();
+    private final AtomicInteger failedCount = new AtomicInteger();
     private final AtomicLong slowestNs = new AtomicLong();
     private volatile List<URI> endpoints;
     private volatile @Nullable Throwable violation;
@@ -150,6 +156,16 @@ public final class VerifiedLoad implements AutoCloseable {
         endpoints = List.copyOf(available);
     }
 
+    /** Returns just after a write was acknowledged, while all clients send without a pause. */
+    public void awaitBusy() {
+        int target = acknowledged.size() + clients.size();
+        hurry();
+        await().atMost(TestServer.WAIT_MAX)
+                .pollInterval(Duration.ofMillis(5))
+                .failFast(this::requireNoViolation)
+                .until(() -> acknowledged.size() >= target);
+    }
+
     /** Waits until every client has completed several requests that began after this call. */
     public void awaitRound() {
         int[] targets =
@@ -157,7 +173,7 @@ public final class VerifiedLoad implements AutoCloseable {
                         .mapToInt(client ->
                                 client.begunCount().get() + client.workload().requestsPerRound)
                         .toArray();
-        clients.forEach(client -> client.hurry().release(client.workload().requestsPerRound));
+        hurry();
         await().atMost(TestServer.WAIT_MAX)
                 .failFast(this::requireNoViolation)
                 .untilAsserted(() ->
@@ -177,15 +193,25 @@ public final class VerifiedLoad implements AutoCloseable {
         return Duration.ofNanos(slowestNs.getAndSet(0));
     }
 
-    /** Checks that every write acknowledged so far is listed and has the right content. */
+    /** Returns the number of attempts that failed since the last call. */
+    public int takeFailedCount() {
+        return failedCount.getAndSet(0);
+    }
+
+    /** Checks the listing and the content against every write and delete acknowledged so far. */
     public void verifyAll() throws InterruptedException {
         List<Stored> all = List.copyOf(acknowledged);
+        List<String> gone = List.copyOf(deleted);
         retry(
                 "LIST",
                 s3 -> {
-                    List<String> listed = s3.keys().stream().filter(attempted::contains).toList();
-                    assertThat(Set.copyOf(listed))
-                            .containsAll(all.stream().map(Stored::key).toList());
+                    Set<String> listed = Set.copyOf(s3.keys());
+                    assertThat(all.stream().filter(one -> !listed.contains(one.key())))
+                            .as("lost writes, of %d", all.size())
+                            .isEmpty();
+                    assertThat(gone.stream().filter(listed::contains))
+                            .as("undone deletes")
+                            .isEmpty();
                 });
         AtomicInteger next = new AtomicInteger();
         List<Thread> readers =
@@ -224,6 +250,10 @@ public final class VerifiedLoad implements AutoCloseable {
         connections.values().forEach(TestBucketClient::close);
     }
 
+    private void hurry() {
+        clients.forEach(client -> client.hurry().release(client.workload().requestsPerRound));
+    }
+
     private TestBucketClient connect(URI endpoint) {
         var keys =
                 AwsBasicCredentials.create(TestServer.ROOT.accessKey(), TestServer.ROOT.secret());
@@ -231,7 +261,6 @@ public final class VerifiedLoad implements AutoCloseable {
     }
 
     private CompletableFuture<Boolean> putOnce(TestBucketClient s3, Stored object, byte[] content) {
-        attempted.add(object.key());
         return s3.client()
                 .putObject(
                         b -> b.bucket(bucket).key(object.key()),
@@ -248,7 +277,8 @@ public final class VerifiedLoad implements AutoCloseable {
                 });
     }
 
-    private void requireNoViolation() {
+    /** Fails if a client has seen a wrong response. */
+    public void requireNoViolation() {
         if (violation != null) {
             throw new AssertionError("the load failed: " + violation, violation);
         }
@@ -277,6 +307,7 @@ public final class VerifiedLoad implements AutoCloseable {
                         write(new Stored(key, random.nextInt(INLINE_BYTES_MAX + 1, 128 << 10)));
                 case STREAMED -> write(new Stored(key, random.nextInt(1 << 20, 3 << 19)));
                 case MULTIPART -> write(new Stored(key, PART_BYTES + random.nextInt(1, 1 << 18)));
+                case CHANGE -> change(key, random);
                 case READ -> {
                     if (!acknowledged.isEmpty()) {
                         read(acknowledged.get(random.nextInt(acknowledged.size())));
@@ -288,9 +319,21 @@ public final class VerifiedLoad implements AutoCloseable {
         }
     }
 
+    private void change(String key, Random random) throws InterruptedException {
+        int sizeBytes = random.nextInt(2 * INLINE_BYTES_MAX);
+        if (!attempt(s3 -> s3.put(key, sizeBytes))) {
+            return; // It may still take effect, even after a later request.
+        }
+        if (random.nextBoolean()) {
+            retry("DELETE " + key, s3 -> s3.delete(key));
+            deleted.add(key);
+        } else {
+            write(new Stored(key, random.nextInt(2 * INLINE_BYTES_MAX), key + " again"));
+        }
+    }
+
     private void write(Stored object) throws InterruptedException {
         byte[] content = object.content();
-        attempted.add(object.key());
         retry(
                 "PUT " + object.key(),
                 s3 -> {
@@ -356,7 +399,7 @@ public final class VerifiedLoad implements AutoCloseable {
                         () -> request.accept(client(endpoint)), Thread::startVirtualThread);
         while (endpoints.contains(endpoint)) {
             try {
-                response.get(RETRY_MS, TimeUnit.MILLISECONDS);
+                response.get(POLL_MS, TimeUnit.MILLISECONDS);
                 return true;
             } catch (TimeoutException e) {
                 // The client's read timeout ends the wait.
@@ -364,6 +407,7 @@ public final class VerifiedLoad implements AutoCloseable {
                 if (!isTemporary(e.getCause())) {
                     throw new AssertionError(endpoint + ": " + e.getCause(), e.getCause());
                 }
+                failedCount.incrementAndGet();
                 lastError = endpoint + ": " + e.getCause();
                 if (errors.add(lastError.replaceAll("\\(Service.*|\\d+(?![.:\\d])", ""))) {
                     TestServer.report(lastError);

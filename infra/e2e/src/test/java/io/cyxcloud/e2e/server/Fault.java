@@ -1,0 +1,78 @@
+package io.cyxcloud.e2e.server;
+
+import io.cyxcloud.e2e.server.FaultHarness.Layout;
+import java.time.Duration;
+
+/** The faults that {@link FaultHarness} injects. Each is within what the cluster must tolerate. */
+@SuppressWarnings("ImmutableEnumChecker") // the scripts have no state
+enum Fault {
+    KILL(Scope.MACHINE, on -> on.crash(on::observeMachineLoss)),
+    NEW_ADDRESS(Scope.NETWORK, on -> on.crash(on.machine()::changeAddress)),
+    PAUSE(Scope.MACHINE, Injection::pause),
+    ROLLING_RESTART(Scope.HANDOVER, Injection::restartEach),
+    SKEWED_CLOCK(Scope.MACHINE, Injection::skewClock),
+
+    POWER_CUT(Scope.CLUSTER, on -> on.cutPower(() -> {})),
+    POWER_CUT_DESTROYS_DISK(Scope.CLUSTER, on -> on.cutPower(on.disk()::replace)),
+    POWER_CUT_AFTER_KEY_CHANGES(Scope.CLUSTER, KeyChanges::survivePowerCut),
+
+    LOG_DAMAGE(Scope.CLUSTER, on -> on.crashAll(() -> LeaderDamage.apply(on.allDisks()))),
+    BIT_FLIPS(Scope.CLUSTER, on -> on.crashAll(() -> on.damage(FileDamage.FLIP, 1))),
+    DAMAGE_AFTER_STOP(Scope.MACHINE, on -> on.restart(on.machine(), on::damage)),
+    DAMAGE_AFTER_CRASH(Scope.CLUSTER, on -> on.crashAll(on::damage)),
+    DAMAGE_WHILE_RUNNING(Scope.DISK, Injection::damageWhileRunning),
+
+    FULL_DISK(Scope.DISK, on -> on.failDisk(on.disk()::fill, on.disk()::free)),
+    FROZEN_DISK(Scope.DISK, on -> on.failDisk(on.disk()::freeze, on.disk()::thaw)),
+    READ_ONLY_DISK(
+            Scope.MACHINE,
+            on -> on.failDisk(on.disk()::turnReadOnly, () -> on.crash(on.disk()::remount))),
+    SLOW_DISK(Scope.DISK, on -> on.alternate(60, on.disk()::freeze, 500, on.disk()::thaw, 0)),
+
+    ISOLATION(Scope.NETWORK, Injection::isolate),
+    ONE_WAY_PARTITION(Scope.NETWORK, Injection::blockInbound),
+    CUT_LINK(Scope.NETWORK, Injection::cutLink),
+    FLAPPING_LINK(Scope.NETWORK, Injection::flapLink),
+    PACKET_LOSS(Scope.NETWORK, Injection::losePackets);
+
+    /** What a fault takes away, which decides where it applies and how long requests may wait. */
+    private enum Scope {
+        DISK,
+        MACHINE,
+        NETWORK,
+        HANDOVER,
+        CLUSTER
+    }
+
+    /** Begins a fault and ends it. All servers run before and afterwards. */
+    private interface Script {
+        void run(Injection on) throws Exception;
+    }
+
+    private final Scope scope;
+    private final Script script;
+
+    Fault(Scope scope, Script script) {
+        this.scope = scope;
+        this.script = script;
+    }
+
+    void inject(Injection on) throws Exception {
+        script.run(on);
+    }
+
+    boolean appliesTo(Layout layout) {
+        return layout.machineCount() > 1 || (scope != Scope.NETWORK && scope != Scope.HANDOVER);
+    }
+
+    /** Returns whether the outage is within the target. There is none while no server runs. */
+    boolean allows(Layout layout, Duration outage, int failedCount) {
+        boolean isShort = outage.compareTo(ServerCluster.OUTAGE_MAX) <= 0;
+        return switch (scope) {
+            case DISK, NETWORK -> isShort;
+            case MACHINE -> isShort || layout.machineCount() == 1;
+            case HANDOVER -> outage.toMillis() <= 3_000 && failedCount == 0;
+            case CLUSTER -> true;
+        };
+    }
+}

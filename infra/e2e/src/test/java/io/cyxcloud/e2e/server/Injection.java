@@ -1,0 +1,229 @@
+package io.cyxcloud.e2e.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.e2e.server.ServerCluster.Machine;
+import io.cyxcloud.e2e.support.Shell;
+import io.cyxcloud.server.machine.disk.Disk;
+import io.cyxcloud.testkit.cluster.TestServer;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+
+/**
+ * The steps of which each {@link Fault} consists, for one victim. The verified load avoids a faulty
+ * machine, as a load balancer would. The clients that check linearizability do not.
+ *
+ * @param disk one of the machine's disks
+ */
+record Injection(
+        ServerCluster cluster,
+        HealthChecks health,
+        Machine machine,
+        DiskImage disk,
+        Random random) {
+    interface Step {
+        void run() throws Exception;
+    }
+
+    /** The default internal ports. Replies to a machine's own connections arrive at others. */
+    private static final String INTERNAL_PORTS = "17000:17059";
+
+    List<DiskImage> allDisks() {
+        return cluster.machines().stream().flatMap(one -> one.images().stream()).toList();
+    }
+
+    void crash(Step whileDown) throws Exception {
+        machine.server().kill();
+        cluster.withdraw(machine);
+        whileDown.run();
+        start(List.of(machine));
+    }
+
+    void crashAll(Step whileDown) throws Exception {
+        cluster.load().awaitBusy();
+        cluster.machines().forEach(one -> one.server().process().destroyForcibly());
+        cluster.machines().forEach(one -> one.server().close());
+        whileDown.run();
+        start(cluster.machines());
+    }
+
+    void restart(Machine one, Step whileDown) throws Exception {
+        cluster.withdraw(one);
+        one.server().stop();
+        whileDown.run();
+        start(List.of(one));
+    }
+
+    void restartEach() throws Exception {
+        for (Machine one : cluster.machines()) {
+            restart(one, () -> {});
+        }
+    }
+
+    void pause() throws Exception {
+        ProcessHandle process = machine.server().process();
+        Step stop = () -> Shell.signal("STOP", process);
+        Step resume = () -> Shell.signal("CONT", process);
+        if (others().isEmpty()) {
+            alternate(1, stop, random.nextInt(1_000, 30_000), resume, 0);
+        } else {
+            stop.run();
+            observeMachineLoss();
+            resume.run();
+        }
+    }
+
+    /** Needs libfaketime. The skew stays below the 15 minutes that a signature tolerates. */
+    void skewClock() throws Exception {
+        String seconds = "%+d".formatted(random.nextInt(-600, 600));
+        TestServer.report("the clock is off by " + seconds + " s");
+        restartWith(
+                Map.of(
+                        "LD_PRELOAD",
+                        "/usr/$LIB/faketime/libfaketime.so.1",
+                        "FAKETIME",
+                        seconds,
+                        "FAKETIME_DONT_FAKE_MONOTONIC",
+                        "1",
+                        "FAKETIME_FORCE_MONOTONIC_FIX",
+                        "0"));
+        observe();
+        restartWith(Map.of());
+    }
+
+    /** Restarts the machine with environment variables that apply to this start only. */
+    void restartWith(Map<String, String> environment) throws Exception {
+        restart(machine, () -> machine.server().setEnvironment(environment));
+        machine.server().setEnvironment(Map.of());
+        assertThat(machine.server().output()).doesNotContain("cannot be preloaded");
+    }
+
+    void cutPower(Step whileDown) throws Exception {
+        crashAll(() -> {
+            for (DiskImage image : allDisks()) {
+                image.cutPower();
+            }
+            for (Machine one : cluster.machines()) {
+                one.server().clearRunDirectory();
+            }
+            whileDown.run();
+        });
+    }
+
+    void damage() throws IOException {
+        FileDamage[] kinds = FileDamage.values();
+        damage(kinds[random.nextInt(kinds.length)], random.nextBoolean() ? 1 : 0.2);
+    }
+
+    void damage(FileDamage kind, double share) throws IOException {
+        TestServer.report("%s in %.0f%% of the files".formatted(kind, 100 * share));
+        kind.applyToTree(disk.root(), share, random);
+    }
+
+    void damageWhileRunning() throws Exception {
+        damage();
+        observe();
+    }
+
+    void failDisk(Step fail, Step repair) throws Exception {
+        String name = Disk.in(disk.root()).orElseThrow().name().toString();
+        fail.run();
+        observe(name);
+        repair.run();
+    }
+
+    void isolate() throws Exception {
+        drop(others(), "");
+        observeMachineLoss();
+        cluster.healNetwork();
+    }
+
+    void blockInbound() throws Exception {
+        for (Machine other : others()) {
+            machine.dropFrom(other, "-p tcp --dport " + INTERNAL_PORTS);
+            machine.dropFrom(other, "-p udp --dport " + INTERNAL_PORTS);
+        }
+        observeMachineLoss();
+        cluster.healNetwork();
+    }
+
+    void cutLink() throws Exception {
+        Machine peer = withdrawLink();
+        drop(List.of(peer), "");
+        observe(machine.toString(), peer.toString());
+        cluster.healNetwork();
+    }
+
+    void flapLink() throws Exception {
+        List<Machine> peer = List.of(withdrawLink());
+        int periodMs = random.nextInt(1_000, 8_000);
+        alternate(
+                20_000 / periodMs, () -> drop(peer, ""), periodMs, cluster::healNetwork, periodMs);
+    }
+
+    void losePackets() throws Exception {
+        cluster.withdraw(machine);
+        alternate(
+                1,
+                () -> drop(others(), "-m statistic --mode random --probability 0.2"),
+                40_000,
+                cluster::healNetwork,
+                0);
+    }
+
+    /** Switches a fault on and off. The times are part of the fault, and wait for nothing. */
+    void alternate(int count, Step on, long onMs, Step off, long offMs) throws Exception {
+        for (int i = 0; i < count; i++) {
+            on.run();
+            Thread.sleep(onMs);
+            off.run();
+            Thread.sleep(offMs);
+        }
+    }
+
+    void observeMachineLoss() throws Exception {
+        if (!others().isEmpty()) {
+            cluster.withdraw(machine);
+            observe(machine.toString());
+        }
+    }
+
+    /** Checks that the cluster serves during the fault, and reports one of the culprits, if any. */
+    private void observe(String... culprits) throws Exception {
+        if (culprits.length > 0) {
+            health.awaitReported(culprits);
+        }
+        cluster.load().awaitRound();
+        health.awaitTruthfulProbes();
+        cluster.load().verifyAll();
+    }
+
+    /** Chooses the other end of a link. The cluster may exclude either end. */
+    private Machine withdrawLink() {
+        Machine peer = others().get(random.nextInt(others().size()));
+        TestServer.report("the link is between " + machine + " and " + peer);
+        cluster.withdraw(machine);
+        cluster.withdraw(peer);
+        return peer;
+    }
+
+    private void drop(List<Machine> peers, String match) throws IOException {
+        for (Machine peer : peers) {
+            machine.dropFrom(peer, match);
+            peer.dropFrom(machine, match);
+        }
+    }
+
+    private void start(List<Machine> machines) throws IOException {
+        for (Machine one : machines) {
+            one.start();
+        }
+        machines.forEach(health::admitWhenReady);
+    }
+
+    private List<Machine> others() {
+        return cluster.machines().stream().filter(one -> !one.equals(machine)).toList();
+    }
+}

@@ -1,0 +1,44 @@
+package io.cyxcloud.e2e.server;
+
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Runs the {@link FaultHarness} on each of {@code -Dlayouts=1x4,3x2}. {@code -Dfaults} is a number
+ * of random faults, or a list such as {@code KILL,BIT_FLIPS@2}, where 2 is the victim's disk.
+ */
+@Tag("faults")
+@Tag("long")
+class RandomFaultsIT {
+    static Stream<String> layouts() {
+        return Stream.of(System.getProperty("layouts", "1x4,3x2").split(","));
+    }
+
+    @ParameterizedTest
+    @MethodSource("layouts")
+    void survives(String layout, @TempDir Path directory) throws Exception {
+        String faults = System.getProperty("faults", "10");
+        try (FaultHarness harness = new FaultHarness(directory, layout)) {
+            harness.start();
+            for (String item : faults.split(",", -1)) {
+                String[] parts = item.split("@", 2);
+                if (item.matches("\\d+")) {
+                    for (Fault fault : harness.randomFaults(Integer.parseInt(item))) {
+                        harness.inject(fault);
+                    }
+                } else if (parts.length == 1) {
+                    harness.inject(Fault.valueOf(item));
+                } else {
+                    harness.inject(
+                            Fault.valueOf(parts[0]), harness.victim(Integer.parseInt(parts[1])));
+                }
+            }
+            harness.finish();
+            ServerFaultsIT.findsPlantedDefects(harness);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.cyxcloud.e2e.server;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import io.cyxcloud.testkit.cluster.VerifiedLoad;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The faults that every change must survive. {@link RandomFaultsIT} injects all kinds. */
+@Tag("faults")
+class ServerFaultsIT {
+    @Test
+    void oneMachineSurvivesCrashesAndDamage(@TempDir Path directory) throws Exception {
+        try (FaultHarness harness = new FaultHarness(directory, "1x4")) {
+            harness.start();
+            // First, while the kernel has not written back what the first start left unsynced.
+            harness.inject(Fault.POWER_CUT_AFTER_KEY_CHANGES);
+            harness.inject(Fault.KILL);
+            harness.inject(Fault.LOG_DAMAGE);
+            harness.inject(Fault.BIT_FLIPS);
+            harness.finish();
+            findsPlantedDefects(harness);
+        }
+    }
+
+    @Test
+    void threeMachinesSurviveOneWayPartition(@TempDir Path directory) throws Exception {
+        try (FaultHarness harness = new FaultHarness(directory, "3x2")) {
+            harness.start();
+            harness.inject(Fault.ONE_WAY_PARTITION);
+            harness.finish();
+        }
+    }
+
+    /** Needs libeatmydata, which turns every sync into a no-op. */
+    @Test
+    @Tag("long")
+    void findsSkippedSync(@TempDir Path directory) throws Exception {
+        try (FaultHarness harness = new FaultHarness(directory, "1x4")) {
+            harness.start();
+            harness.victim(1).restartWith(Map.of("LD_PRELOAD", "libeatmydata.so"));
+            assertThatThrownBy(() -> harness.inject(Fault.POWER_CUT))
+                    .message()
+                    .containsAnyOf("lost writes", "NoSuchKey");
+        }
+    }
+
+    /** Changes objects without the knowledge of the checks. */
+    static void findsPlantedDefects(FaultHarness harness) {
+        VerifiedLoad load = harness.cluster().load();
+        TestBucketClient s3 = load.client(harness.cluster().machines().getFirst().endpoint());
+        harness.registers().plantStaleRead(s3);
+        assertThatThrownBy(harness.registers()::check).hasMessageContaining("not linearizable");
+
+        String lost = s3.keys("SMALL").getFirst();
+        s3.delete(lost);
+        assertThatThrownBy(load::verifyAll).hasMessageContainingAll("lost writes", lost);
+    }
+}
