@@ -28,7 +28,7 @@ import io.cyxcloud.repair.reencode.Reencoder;
 import io.cyxcloud.repair.reencode.StreamReencoder;
 import io.cyxcloud.repair.streams.RepairTopology;
 import io.cyxcloud.repair.streams.SmallRocksDb;
-import io.cyxcloud.repair.streams.UncleanTasks;
+import io.cyxcloud.repair.streams.StoredTasks;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -68,6 +68,7 @@ public final class RepairService implements AutoCloseable {
 
     private final ThrottleFeed throttle;
     private final KafkaStreams streams;
+    private final StreamsClients clients;
     private final RestartBackoff backoff;
     private final RepairAgent agent;
     private final RebalanceLeader rebalance;
@@ -75,11 +76,13 @@ public final class RepairService implements AutoCloseable {
     private RepairService(
             ThrottleFeed throttle,
             KafkaStreams streams,
+            StreamsClients clients,
             RestartBackoff backoff,
             RepairAgent agent,
             RebalanceLeader rebalance) {
         this.throttle = throttle;
         this.streams = streams;
+        this.clients = clients;
         this.backoff = backoff;
         this.agent = agent;
         this.rebalance = rebalance;
@@ -103,6 +106,7 @@ public final class RepairService implements AutoCloseable {
             ShardTransport transport,
             RepairListener listener) {
         ThrottleFeed throttle = new ThrottleFeed(kafka, config.throttle());
+        StreamsClients clients = new StreamsClients();
         KafkaStreams streams =
                 new KafkaStreams(
                         RepairTopology.build(
@@ -111,7 +115,7 @@ public final class RepairService implements AutoCloseable {
                                 map,
                                 () -> log.partitionCount(Topics.CHUNK_EVENTS)),
                         kafka.withShortTimeout().with(streamsProperties(config)),
-                        new StreamsClients());
+                        clients);
         RestartBackoff backoff = new RestartBackoff("repair stream thread");
         streams.setUncaughtExceptionHandler(fault -> {
             backoff.backoff(fault);
@@ -127,7 +131,7 @@ public final class RepairService implements AutoCloseable {
                                 REPORTER),
                         listener);
         RepairExecutor work = new RepairExecutor(directory, rebuilder, outcomes(log), listener);
-        UncleanTasks.delete(config.stateDir().resolve(applicationId()));
+        StoredTasks.delete(config.stateDir().resolve(applicationId()));
         streams.start();
         try {
             RepairAgent agent = new RepairAgent(kafka, work, config.repairsInFlightMax());
@@ -151,7 +155,7 @@ public final class RepairService implements AutoCloseable {
                             map,
                             throttle,
                             reencoder);
-            return new RepairService(throttle, streams, backoff, agent, rebalance);
+            return new RepairService(throttle, streams, clients, backoff, agent, rebalance);
         } catch (RuntimeException e) {
             streams.close(Duration.ZERO);
             throttle.close();
@@ -211,15 +215,22 @@ public final class RepairService implements AutoCloseable {
         return streams.state() == KafkaStreams.State.RUNNING;
     }
 
+    /** Gives up the partitions without waiting for the disk. Call {@link #close} next. */
+    public void abandon() {
+        clients.abandon(streams);
+    }
+
     @Override
     public void close() {
         rebalance.close();
         agent.close();
         backoff.close();
         // Leave the group, so that other processes need not wait for the session timeout.
-        if (!streams.close(
-                CloseOptions.timeout(CLOSE_MAX)
-                        .withGroupMembershipOperation(GroupMembershipOperation.LEAVE_GROUP))) {
+        if (!clients.isAbandoned()
+                && !streams.close(
+                        CloseOptions.timeout(CLOSE_MAX)
+                                .withGroupMembershipOperation(
+                                        GroupMembershipOperation.LEAVE_GROUP))) {
             LOG.warn("repair decider did not stop within {}", CLOSE_MAX);
         }
         throttle.close();

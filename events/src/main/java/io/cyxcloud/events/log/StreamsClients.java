@@ -1,9 +1,22 @@
 package io.cyxcloud.events.log;
 
+import java.lang.reflect.Field;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.CloseOptions.GroupMembershipOperation;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.internals.AbstractCoordinator;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.processor.internals.DefaultKafkaClientSupplier;
 
@@ -17,6 +30,14 @@ public class StreamsClients extends DefaultKafkaClientSupplier {
      * just one.
      */
     private static final int TRANSACTIONS_PER_REBALANCE_MAX = 3;
+
+    private static final Duration EVICTION_PERIOD = Duration.ofMillis(500);
+
+    private final Set<Consumer<?, ?>> members =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    private final Set<String> transactionalIds = ConcurrentHashMap.newKeySet();
+    private volatile Map<String, Object> adminConfig = Map.of();
+    private volatile boolean isAbandoned;
 
     /**
      * Returns properties that limit how long a stream thread may stall in a transaction and in a
@@ -33,6 +54,79 @@ public class StreamsClients extends DefaultKafkaClientSupplier {
 
     @Override
     public Admin getAdmin(Map<String, Object> config) {
+        adminConfig = config;
         return new RetryingOffsetsAdmin(config);
+    }
+
+    @Override
+    public Consumer<byte[], byte[]> getConsumer(Map<String, Object> config) {
+        return member(super.getConsumer(config));
+    }
+
+    @Override
+    public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
+        addProducer(config);
+        return super.getProducer(config);
+    }
+
+    /** Registers the producer of a stream thread for {@link #abandon}. */
+    protected final void addProducer(Map<String, Object> config) {
+        transactionalIds.add(String.valueOf(config.get(ProducerConfig.TRANSACTIONAL_ID_CONFIG)));
+    }
+
+    /** Registers the consumer of a stream thread for {@link #abandon}, and returns it. */
+    protected final Consumer<byte[], byte[]> member(Consumer<byte[], byte[]> consumer) {
+        members.add(consumer);
+        return consumer;
+    }
+
+    /**
+     * Begins to stop an application whose disk hangs, takes its threads out of the group and aborts
+     * their transactions. A successor would otherwise wait for both to time out. Does not block.
+     */
+    public final void abandon(KafkaStreams streams) {
+        isAbandoned = true;
+        Thread closing = Thread.ofPlatform().daemon().name("streams-close").start(streams::close);
+        Thread.ofPlatform().daemon().name("streams-evict").start(() -> evictUntilDone(closing));
+    }
+
+    private void evictUntilDone(Thread closing) {
+        try (Admin admin = Admin.create(adminConfig)) {
+            var _ = admin.fenceProducers(List.copyOf(transactionalIds));
+            // Repeated, because a thread may join once more before it hangs.
+            do {
+                List.copyOf(members).forEach(StreamsClients::evict);
+            } while (!closing.join(EVICTION_PERIOD));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    public final boolean isAbandoned() {
+        return isAbandoned;
+    }
+
+    /**
+     * Does what the heartbeat thread does after the poll timeout. No public method is safe on
+     * another thread.
+     */
+    static void evict(Consumer<?, ?> consumer) {
+        try {
+            Object delegate = field(KafkaConsumer.class, "delegate", consumer);
+            var coordinator =
+                    (AbstractCoordinator) field(delegate.getClass(), "coordinator", delegate);
+            var _ =
+                    coordinator.maybeLeaveGroup(
+                            GroupMembershipOperation.LEAVE_GROUP, "its disk hangs");
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("unsupported version of the Kafka client", e);
+        }
+    }
+
+    private static Object field(Class<?> type, String name, Object owner)
+            throws ReflectiveOperationException {
+        Field field = type.getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
     }
 }

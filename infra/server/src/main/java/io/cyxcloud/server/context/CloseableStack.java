@@ -14,6 +14,18 @@ public final class CloseableStack implements AutoCloseable {
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
+    private volatile Runnable abandonment = () -> {};
+
+    /** Sets what {@link #abandon} does. */
+    public void onAbandon(Runnable action) {
+        abandonment = action;
+    }
+
+    /** Tells the resources, before {@link #close}, not to wait for their disk. Does not block. */
+    public void abandon() {
+        abandonment.run();
+    }
+
     public synchronized <T extends AutoCloseable> T add(T resource) {
         opened.push(resource);
         return resource;

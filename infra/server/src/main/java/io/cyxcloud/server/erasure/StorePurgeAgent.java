@@ -1,5 +1,7 @@
 package io.cyxcloud.server.erasure;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.EventTail;
@@ -116,7 +118,7 @@ public final class StorePurgeAgent implements AutoCloseable {
     }
 
     private static String directoryId(Path file) throws IOException {
-        if (!Files.exists(file)) {
+        if (!Files.exists(file) || !Files.readString(file, ISO_8859_1).matches("[0-9a-f-]{36}\n")) {
             DurableFiles.replace(file, UUID.randomUUID() + "\n");
         }
         return Files.readString(file).strip();

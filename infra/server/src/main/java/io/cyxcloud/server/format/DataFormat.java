@@ -71,6 +71,14 @@ public enum DataFormat {
         }
     }
 
+    /** Restores the lost marker of a directory that is known to have the current format. */
+    public void restore(Path directory) throws IOException {
+        if (Files.exists(directory.resolve(dataEntry))
+                && Files.notExists(directory.resolve(fileName()))) {
+            DurableFiles.replace(directory.resolve(fileName()), "");
+        }
+    }
+
     /** Returns the name of the file that marks a directory as having the current format. */
     public String fileName() {
         return prefix() + VERSION;

@@ -10,15 +10,19 @@ import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.format.DataFormat;
+import io.cyxcloud.server.metrics.HealthChecks;
 import io.cyxcloud.server.metrics.NodeMeters;
 import io.cyxcloud.server.wiring.MetadataShardSource;
 import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.engine.api.EngineHealth;
+import io.cyxcloud.shardstore.engine.index.DamageSigns;
 import io.cyxcloud.shardstore.kafka.EventLogShardSink;
+import io.cyxcloud.shardstore.node.NodeIdentity;
 import io.cyxcloud.shardstore.node.StorageNode;
 import io.cyxcloud.shardstore.node.StorageNodeConfig;
 import io.cyxcloud.shardstore.node.StorageNodeLimits;
+import io.cyxcloud.shardstore.reconcile.DamageCheck;
 import io.cyxcloud.shardstore.reconcile.MetadataInventory;
 import io.cyxcloud.shardstore.reconcile.ReconcileLimits;
 import io.cyxcloud.shardstore.reconcile.Reconciliation;
@@ -29,11 +33,25 @@ import java.util.List;
 import java.util.Optional;
 
 /** Starts a storage node. */
-final class NodeRole {
+public final class NodeRole {
     private NodeRole() {}
 
+    /**
+     * Starts the node of a server's disk, whose label vouches for the directory. The node looks for
+     * damage, and its health check fails if it has to be restarted.
+     */
+    public static AutoCloseable startOnLabelledDisk(CyxConfig config, ProcessContext context)
+            throws Exception {
+        CyxConfig.Node node = config.node();
+        DataFormat.NODE.restore(node.dataDir());
+        NodeIdentity.repair(node.dataDir(), new NodeId(node.id()));
+        return new StartAttempts(node.id(), () -> start(config, context, true))
+                .run(context.startup());
+    }
+
     /** Starts the node with the process's shared resources. */
-    static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
+    static AutoCloseable start(CyxConfig config, ProcessContext context, boolean isLabelled)
+            throws IOException {
         CyxConfig.Node node = config.node();
         List<Path> directories =
                 node.dataDirs().isEmpty()
@@ -62,7 +80,7 @@ final class NodeRole {
                                 .withHeartbeatPeriod(
                                         config.cluster().detection().heartbeatPeriod()));
         CloseableStack parts = new CloseableStack();
-        try {
+        try (var _ = context.startup().reportRecovery(node.id())) {
             NodeMeters meters = new NodeMeters(parts.add(context.meters()), nodeConfig.id());
             StorageNode started =
                     parts.add(
@@ -74,10 +92,26 @@ final class NodeRole {
                                     context.localNodes(),
                                     context.traces().ofNode(nodeConfig.id(), meters)));
             var _ = started.duplicateDetected().thenAccept(context::roleFailed);
+            Optional<DamageCheck> damage =
+                    isLabelled
+                            ? Optional.of(
+                                    started.watchDamage(
+                                            new EventLogShardSink(context.backgroundLog())))
+                            : Optional.empty();
             started.consumeCommands(context.kafka());
-            parts.add(reconciliation(config, context, nodeConfig.id(), started));
+            parts.add(reconciliation(config, context, nodeConfig.id(), started, damage));
             meters.watch(parts.add(context.meters()), started);
-            parts.add(context.healthChecks().register(node.id(), () -> readinessProblem(started)));
+            HealthChecks health = context.healthChecks();
+            if (isLabelled) {
+                DamageSigns signs = started.disks().engines().getFirst().damage();
+                var _ =
+                        health.register(
+                                node.id(), () -> readinessProblem(started).or(signs::reopenReason));
+                // The server is ready without this node, which may never finish stopping.
+                var _ = parts.<AutoCloseable>add(() -> health.remove(node.id()));
+            } else {
+                parts.add(health.register(node.id(), () -> readinessProblem(started)));
+            }
             return parts;
         } catch (IOException | RuntimeException e) {
             parts.close();
@@ -119,7 +153,11 @@ final class NodeRole {
     }
 
     private static Reconciliation reconciliation(
-            CyxConfig config, ProcessContext context, NodeId id, StorageNode node) {
+            CyxConfig config,
+            ProcessContext context,
+            NodeId id,
+            StorageNode node,
+            Optional<DamageCheck> damage) {
         MetadataInventory.Source known =
                 new MetadataShardSource(() -> context.metadata(config), id);
         return new Reconciliation(
@@ -127,7 +165,8 @@ final class NodeRole {
                 node.disks(),
                 new MetadataInventory(known),
                 new EventLogShardSink(context.backgroundLog()),
-                ReconcileLimits.of(config.node().reconcileEvery()));
+                ReconcileLimits.of(config.node().reconcileEvery()),
+                damage);
     }
 
     /**

@@ -163,6 +163,7 @@ final class PlacementRole {
                                     context.foregroundLog(),
                                     context.traces().ofMetadata(meters),
                                     checkpoints));
+            parts.onAbandon(service::abandon);
             parts.add(context.attachMetadata(service));
             ClusterFiles files =
                     parts.add(ClusterFiles.open(config, context, context.metadata(config)));

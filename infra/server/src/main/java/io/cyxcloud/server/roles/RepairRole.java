@@ -75,6 +75,7 @@ final class RepairRole {
                                             .ofRepair(
                                                     new RepairMeters(
                                                             parts.add(context.meters())))));
+            parts.onAbandon(service::abandon);
             parts.add(
                     InterruptedWrites.start(
                             context.kafka(),

@@ -144,11 +144,7 @@ public enum RoleKind {
                     throw new IllegalArgumentException(
                             "a " + command() + " must run in its own process");
             case PLACEMENT -> PlacementRole.start(config, context);
-            case NODE -> {
-                try (var _ = context.startup().reportRecovery(name(config))) {
-                    yield NodeRole.start(config, context);
-                }
-            }
+            case NODE -> NodeRole.start(config, context, false);
             case REPAIR -> RepairRole.start(config, context);
             case GATEWAY -> GatewayRole.start(config, context);
             case CONSOLE -> ConsoleRole.start(config, context);

@@ -86,15 +86,16 @@ public final class FoldClients extends StreamsClients implements SourceSeek {
 
     @Override
     public Consumer<byte[], byte[]> getConsumer(Map<String, Object> config) {
-        return new KafkaConsumer<>(
-                config, new ByteArrayDeserializer(), new ByteArrayDeserializer()) {
-            @Override
-            public ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
-                POLLED.set(this); // a thread polls before it is assigned its first task
-                LiveStores.onPoll();
-                return super.poll(timeout);
-            }
-        };
+        return member(
+                new KafkaConsumer<>(
+                        config, new ByteArrayDeserializer(), new ByteArrayDeserializer()) {
+                    @Override
+                    public ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
+                        POLLED.set(this); // a thread polls before it is assigned its first task
+                        stores.onPoll();
+                        return super.poll(timeout);
+                    }
+                });
     }
 
     @Override
@@ -104,6 +105,7 @@ public final class FoldClients extends StreamsClients implements SourceSeek {
 
     @Override
     public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
+        addProducer(config);
         ChangelogWrites writes = new ChangelogWrites(stores);
         OffsetCommits commits = new OffsetCommits(Topics.HEARTBEATS.name());
         Map<String, Object> direct = new HashMap<>(config);

@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.server;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.integrity.IntegrityEvent.LogDiverged;
 import io.cyxcloud.events.integrity.IntegrityState;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.streams.CloseOptions;
@@ -129,6 +132,18 @@ final class FoldSupervisor implements AutoCloseable {
                 : Optional.of("its folds are " + state);
     }
 
+    /**
+     * Ends the folds through {@code stop}, which need not wait for them. Call {@link #close} next.
+     */
+    void abandon(Consumer<KafkaStreams> stop) {
+        closed = true;
+        KafkaStreams running = streams;
+        streams = null;
+        if (running != null) {
+            stop.accept(running);
+        }
+    }
+
     @Override
     public void close() {
         closed = true;
@@ -222,7 +237,7 @@ final class FoldSupervisor implements AutoCloseable {
         KafkaStreams created = newStreams.get();
         Path file = stateDir.resolve(GENERATION_FILE);
         try {
-            String stored = Files.exists(file) ? Files.readString(file).strip() : "0";
+            String stored = Files.exists(file) ? Files.readString(file, ISO_8859_1).strip() : "0";
             if (!stored.equals(String.valueOf(generation))) {
                 LOG.info("Rebuilding the stores from the log for generation {}", generation);
                 created.cleanUp();

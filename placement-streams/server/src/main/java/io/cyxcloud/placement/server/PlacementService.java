@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.server;
 
+import static java.util.Objects.requireNonNull;
+
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogArchive;
@@ -50,6 +52,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,6 +81,8 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
 
     private final LifecycleSweep lifecycles;
     private final PartitionMonitor monitor;
+    private volatile @Nullable FoldClients clients;
+    private volatile boolean isAbandoned;
 
     private PlacementService(
             PlacementConfig config,
@@ -301,8 +306,24 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
         stores.purge();
     }
 
+    /**
+     * Frees the partitions and the port for a successor, without waiting for the disk. Call {@link
+     * #close} next.
+     */
+    public void abandon() {
+        isAbandoned = true;
+        folds.abandon(streams -> requireNonNull(clients).abandon(streams));
+        Thread.ofPlatform().daemon().name("placement-close").start(this::stop);
+    }
+
     @Override
     public void close() {
+        if (!isAbandoned) {
+            stop();
+        }
+    }
+
+    private void stop() {
         monitor.close();
         lifecycles.close();
         server.close();
@@ -316,6 +337,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
     private KafkaStreams newStreams(PlacementConfig config, KafkaAccess kafka, FoldLimits limits) {
         FoldClients clients =
                 new FoldClients(applicationId(), served.evidence(), stores, this::liveBrokers);
+        this.clients = clients;
         KafkaStreams streams =
                 new KafkaStreams(
                         PlacementTopology.build(served, limits, clients, stores::supplier),

@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.store;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.rocksdb.BlockBasedTableConfig;
@@ -53,6 +54,9 @@ public final class BoundedRocksDb {
     /** Each snapshot copies the manifest, which otherwise grows with every flush. */
     private static final long MANIFEST_BYTES_MAX = 256L << 10;
 
+    /** More than the databases on one disk. */
+    private static final int BLOCKED_THREADS_MAX = 64;
+
     private static final BloomFilter FILTER = new BloomFilter(FILTER_BITS_PER_KEY);
 
     /** Budgets by size in bytes. They are shared for the life of the process. */
@@ -67,6 +71,19 @@ public final class BoundedRocksDb {
     }
 
     private BoundedRocksDb() {}
+
+    /**
+     * Adds background threads wherever work is queued. All databases of the process share these
+     * threads, so a flush to a disk that hangs blocks the others. Opening a store undoes it.
+     */
+    public static void replaceBlockedThreads() {
+        Env env = Env.getDefault();
+        for (Priority pool : List.of(Priority.HIGH, Priority.LOW)) {
+            if (env.getThreadPoolQueueLen(pool) > 0) {
+                env.incBackgroundThreadsIfNeeded(BLOCKED_THREADS_MAX, pool);
+            }
+        }
+    }
 
     /** Returns the options of one store. The caller must close them. */
     static Options options(long budgetBytes) {

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.store;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.StampedLock;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.errors.InvalidStateStoreException;
@@ -103,6 +105,37 @@ public final class RocksStore implements AutoCloseable {
      */
     public static RocksStore open(Path directory, long budgetBytes) {
         return new RocksStore(directory, BoundedRocksDb.options(budgetBytes));
+    }
+
+    /**
+     * Opens a copy of a {@link #snapshotTo snapshot}. RocksDB takes a manifest that has lost its
+     * end for an earlier state, so this fails with damage unless the manifest lists every table
+     * file.
+     */
+    public static RocksStore openSnapshot(Path directory, long budgetBytes) throws IOException {
+        Set<Path> tables;
+        try (Stream<Path> files = Files.list(directory)) {
+            tables =
+                    files.filter(file -> file.toString().endsWith(".sst"))
+                            .collect(Collectors.toSet());
+        }
+        RocksStore store =
+                new RocksStore(
+                        directory,
+                        BoundedRocksDb.options(budgetBytes).setDisableAutoCompactions(true));
+        try {
+            if (!store.tableFiles().equals(tables)) {
+                Status status = new Status(Status.Code.Corruption, Status.SubCode.None, "");
+                throw new Failure(
+                        directory, new RocksDBException("the manifest is incomplete", status));
+            }
+            store.run(() ->
+                    store.db.enableAutoCompaction(List.of(store.db.getDefaultColumnFamily())));
+            return store;
+        } catch (Failure e) {
+            store.close();
+            throw e;
+        }
     }
 
     public byte @Nullable [] get(byte[] key) {

@@ -10,6 +10,7 @@ import io.cyxcloud.shardstore.engine.api.EngineReport;
 import io.cyxcloud.shardstore.engine.api.LatencyWindow;
 import io.cyxcloud.shardstore.engine.api.SpacePressure;
 import io.cyxcloud.shardstore.engine.index.CloseGuard;
+import io.cyxcloud.shardstore.engine.index.DamageSigns;
 import io.cyxcloud.shardstore.engine.index.IndexSource;
 import io.cyxcloud.shardstore.engine.index.LogReplay;
 import io.cyxcloud.shardstore.engine.index.Recovery;
@@ -92,7 +93,8 @@ public final class ShardEngine implements AutoCloseable {
     private final Scrubber scrubber;
     private final DiskMaintenance maintenance;
     private final LogPoint openedAt;
-    private final CloseGuard closeGuard = new CloseGuard();
+    private final DamageSigns damage = new DamageSigns();
+    private final CloseGuard closeGuard = new CloseGuard(damage);
     private final LatencyWindow writeLatencies = new LatencyWindow();
     private final EngineListener listener;
     private volatile @Nullable String lostReason;
@@ -197,7 +199,11 @@ public final class ShardEngine implements AutoCloseable {
                         scrubber,
                         usage,
                         config.maintenance(),
-                        this::checkSpace);
+                        this::checkSpace,
+                        damage);
+        if (recovered.foundDamage()) {
+            damage.add();
+        }
         committer.start();
         maintenance.start();
     }
@@ -274,7 +280,14 @@ public final class ShardEngine implements AutoCloseable {
      *     UNAVAILABLE on an I/O error or after {@link #close}
      */
     public ShardSlice read(ShardId id, int offset, int lengthBytes) {
-        return closeGuard.callIfOpen(() -> reader.read(id, offset, lengthBytes));
+        try {
+            return closeGuard.callIfOpen(() -> reader.read(id, offset, lengthBytes));
+        } catch (ShardException e) {
+            if (e.failure() == ShardFailure.CORRUPT) {
+                damage.add();
+            }
+            throw e;
+        }
     }
 
     /** Reads an entire shard and verifies its checksums and hash. Fails like {@link #read}. */
@@ -362,6 +375,11 @@ public final class ShardEngine implements AutoCloseable {
         return maintenanceError == null
                 ? new EngineHealth.Healthy()
                 : new EngineHealth.Degraded(maintenanceError);
+    }
+
+    /** Returns the signs of damage from recovery, reads and maintenance. */
+    public DamageSigns damage() {
+        return damage;
     }
 
     /** Returns the number of corrupt records found by the scrubber since startup. */

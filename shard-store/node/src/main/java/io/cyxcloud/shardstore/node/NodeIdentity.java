@@ -3,13 +3,16 @@ package io.cyxcloud.shardstore.node;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
+import io.cyxcloud.shardstore.reconcile.DamageCheck;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * check, a directory mounted on the wrong node would serve shards that the event log locates
  * elsewhere.
  */
-final class NodeIdentity {
+public final class NodeIdentity {
     private static final Logger LOG = LoggerFactory.getLogger(NodeIdentity.class);
     private static final String FILE_NAME = "node-id";
 
@@ -48,6 +51,20 @@ final class NodeIdentity {
             } catch (IOException e) {
                 LOG.warn("{} cannot be read: {}", directory, e.toString());
             }
+        }
+    }
+
+    /**
+     * Rewrites a damaged file, and requests a {@link DamageCheck}. The directory must be known to
+     * be the node's.
+     */
+    public static void repair(Path directory, NodeId id) throws IOException {
+        Path file = directory.resolve(FILE_NAME);
+        if (Files.exists(file)
+                && !Files.readString(file, StandardCharsets.ISO_8859_1)
+                        .matches(Pattern.quote(id.value()) + "\n[0-9a-f-]{36}\n")) {
+            DurableFiles.replace(directory.resolve(DamageCheck.MARKER), "");
+            var _ = write(file, id);
         }
     }
 

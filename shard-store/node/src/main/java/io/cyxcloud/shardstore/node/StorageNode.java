@@ -16,12 +16,14 @@ import io.cyxcloud.shardstore.kafka.NodeCommandFeed;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
 import io.cyxcloud.shardstore.protocol.LocalNodes;
 import io.cyxcloud.shardstore.protocol.NetThreads;
+import io.cyxcloud.shardstore.reconcile.DamageCheck;
 import io.cyxcloud.shardstore.server.ServerStats;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +55,7 @@ public final class StorageNode implements AutoCloseable {
     private final DeleteCommandExecutor deletions;
     private final CloseStack resources;
     private final CompletableFuture<String> duplicateDetected = new CompletableFuture<>();
+    private volatile @Nullable DamageCheck damage;
 
     /**
      * Opens the data directories and starts serving. If a directory was moved or copied, or the
@@ -179,6 +182,23 @@ public final class StorageNode implements AutoCloseable {
         deletions.execute(command);
     }
 
+    /**
+     * Creates the check of a node with one disk, whose state the heartbeats then report. The caller
+     * runs it.
+     */
+    public DamageCheck watchDamage(ShardEventSink eventSink) {
+        DamageCheck check =
+                new DamageCheck(
+                        config.id(),
+                        disks.engines().getFirst(),
+                        disks,
+                        config.dataDirs().getFirst(),
+                        eventSink);
+        check.poll();
+        damage = check;
+        return check;
+    }
+
     /** Returns the disks, for inventories and audits. */
     public NodeDisks disks() {
         return disks;
@@ -246,7 +266,7 @@ public final class StorageNode implements AutoCloseable {
                 health instanceof EngineHealth.Failed(String reason) ? reason : "",
                 report.readP99Us(),
                 report.writeP99Us(),
-                report.scrubPermille(),
+                damage != null && damage.isPending() ? Heartbeat.SUSPECT : report.scrubPermille(),
                 report.corruptCount(),
                 report.liveBytes(),
                 gatewayReads.count(),

@@ -118,6 +118,15 @@ final class ReconcileRound {
         return new Outcome(compared, differing, missingPublished, storedPublished);
     }
 
+    /**
+     * Instead of {@link #run}, reports only the stored shards that have disappeared, and counts
+     * them.
+     */
+    int reportLost() {
+        scan(pair -> pair.onDisk() == null && pair.known() != null && pair.known().isExpected());
+        return missingPublished;
+    }
+
     private static boolean isUnknown(ShardPair pair) {
         return pair.onDisk() != null && pair.known() == null;
     }

@@ -2,8 +2,10 @@ package io.cyxcloud.shardstore.reconcile;
 
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -12,15 +14,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Periodically reconciles a node's inventory with the metadata on a dedicated thread, starting some
- * time after node startup. A failed round is not retried before the next scheduled one.
+ * time after node startup. A failed round is not retried before the next scheduled one. Between the
+ * rounds, the thread runs the {@link DamageCheck}, if there is one.
  */
 public final class Reconciliation implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciliation.class);
 
-    /** A round may wait up to ten seconds each for the event log and the metadata. */
-    private static final Duration CLOSE_MAX = Duration.ofSeconds(25);
+    /**
+     * A round that still waits for the metadata must not delay the node. It finds the disks closed.
+     */
+    private static final Duration CLOSE_MAX = Duration.ofMillis(500);
+
+    private static final Duration DAMAGE_POLL = Duration.ofSeconds(1);
 
     private final NodeId self;
+    private final Optional<DamageCheck> damage;
     private final LocalShards disks;
     private final MetadataInventory known;
     private final ShardEventSink eventSink;
@@ -38,39 +46,57 @@ public final class Reconciliation implements AutoCloseable {
             LocalShards disks,
             MetadataInventory known,
             ShardEventSink eventSink,
-            ReconcileLimits limits) {
+            ReconcileLimits limits,
+            Optional<DamageCheck> damage) {
+        this.damage = damage;
         this.self = self;
         this.disks = disks;
         this.known = known;
         this.eventSink = eventSink;
         this.limits = limits;
-        this.thread = Thread.ofVirtual().name("reconciliation-" + self).start(this::run);
+        // On a disk that hangs, a virtual thread would take its carrier with it.
+        this.thread = Thread.ofPlatform().daemon().name("reconciliation-" + self).start(this::run);
     }
 
     private void run() {
         try {
-            await(jittered(limits.initialDelay().multipliedBy(3).dividedBy(4), 3));
+            watchFor(jittered(limits.initialDelay().multipliedBy(3).dividedBy(4), 3));
             while (true) {
                 round();
-                await(jittered(limits.interval(), 4));
+                watchFor(jittered(limits.interval(), 4));
             }
         } catch (ReconcileSleeper.StoppedException e) {
             LOG.debug("node {}: reconciliation stopped", self);
         }
     }
 
+    private void watchFor(Duration pause) {
+        if (damage.isEmpty()) {
+            await(pause);
+            return;
+        }
+        long endNs = System.nanoTime() + pause.toNanos();
+        do {
+            await(DAMAGE_POLL);
+            try {
+                damage.get().step(() -> newRound().reportLost(), this::await);
+            } catch (ReconcileSleeper.StoppedException e) {
+                throw e;
+            } catch (IOException | RuntimeException e) {
+                LOG.info("node {}: cannot check for damage yet: {}", self, e.toString());
+                await(limits.settleTime());
+            }
+        } while (System.nanoTime() - endNs < 0);
+    }
+
+    private ReconcileRound newRound() {
+        return new ReconcileRound(
+                self, disks, known, eventSink, InstantSource.system(), limits, this::await);
+    }
+
     private void round() {
         try {
-            ReconcileRound.Outcome done =
-                    new ReconcileRound(
-                                    self,
-                                    disks,
-                                    known,
-                                    eventSink,
-                                    InstantSource.system(),
-                                    limits,
-                                    this::await)
-                            .run();
+            ReconcileRound.Outcome done = newRound().run();
             if (done.differing() > 0) {
                 LOG.warn(
                         "node {}: reconciliation found differences between disks and metadata: {}",
@@ -100,7 +126,7 @@ public final class Reconciliation implements AutoCloseable {
 
     private void await(Duration pause) {
         try {
-            if (closing.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (closing.await(pause.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new ReconcileSleeper.StoppedException();
             }
         } catch (InterruptedException e) {

@@ -17,7 +17,7 @@ public final class TestDirectories {
     private TestDirectories() {}
 
     /** Copies every file in its current state, as a killed process would leave it. */
-    static Path copy(Path from, Path to) throws IOException {
+    public static Path copy(Path from, Path to) throws IOException {
         for (Path path : tree(from)) {
             Path target = to.resolve(from.relativize(path).toString());
             try {

@@ -28,7 +28,7 @@ public final class TestShards {
     private static final int[] SIZES = {0, 1, 4000, 65_535, 65_536, 65_537, SIZE_BYTES_MAX};
 
     /** Uses 1 MiB segments so that tests span many of them. */
-    static final EngineConfig CONFIG =
+    public static final EngineConfig CONFIG =
             new EngineConfig(
                     1L << 40,
                     0,

@@ -11,16 +11,25 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One listed directory, which holds a working disk or waits for one. Time is counted in rounds of
- * {@link DiskSet}'s monitor, so a pause of the whole process does not look like a hanging disk. For
- * the monitor's thread.
+ * {@link DiskSet}'s monitor. For the monitor's thread.
  */
 final class Bay {
-    /** A saturated disk can take seconds for one read, and has not failed. */
-    private static final int HANG_ROUNDS = 8;
+    /**
+     * The result of a probe. {@code writeError} is null if the write succeeded, or the disk is only
+     * full.
+     */
+    private record Probe(
+            boolean isPresent, @Nullable String writeError, boolean isSynced, long elapsedMs) {}
+
+    private interface Write {
+        void run() throws IOException;
+    }
 
     /** After an I/O error a disk is tried again, at intervals that double up to the maximum. */
     private static final int RETRY_ROUNDS_MIN = 15;
@@ -33,10 +42,11 @@ final class Bay {
     private @Nullable DeviceProbe device;
     private Future<Path> released;
     private @Nullable Disk disk;
-    private @Nullable Future<Boolean> probe;
+    private @Nullable Future<Probe> probe;
     private @Nullable Future<Inspection> inspection;
     private @Nullable Inspection previous;
-    private int probeRounds;
+    private WritePace pace = new WritePace();
+    private volatile @Nullable Disk stalled;
     private int retryRounds = RETRY_ROUNDS_MIN;
     private int roundsUntilRetry;
     private int workingRounds;
@@ -65,12 +75,14 @@ final class Bay {
 
     /** Checks that the locked directory accepts a durable write. */
     void requireWritable() throws IOException {
-        calls.call(() -> {
-            Path shared =
-                    DurableFiles.createDirectories(path.resolve(Disk.SHARED), RunDirectory.PRIVATE);
-            DurableFiles.replace(shared.resolve("probe"), "probe\n");
-            return Files.deleteIfExists(shared.resolve("probe"));
-        });
+        calls.call(this::writeFile);
+    }
+
+    private boolean writeFile() throws IOException {
+        Path shared =
+                DurableFiles.createDirectories(path.resolve(Disk.SHARED), RunDirectory.PRIVATE);
+        DurableFiles.replace(shared.resolve("probe"), "probe\n");
+        return Files.deleteIfExists(shared.resolve("probe"));
     }
 
     /** Prepares a blank directory for the shared files, and returns the directory for them. */
@@ -104,6 +116,7 @@ final class Bay {
     void fill(Disk working) throws IOException {
         device = calls.call(() -> new DeviceProbe(path));
         disk = working;
+        pace = new WritePace();
         workingRounds = 0;
         roundsUntilRetry = 0;
     }
@@ -140,37 +153,105 @@ final class Bay {
         return roundsUntilRetry > 0;
     }
 
-    /** Runs a round for a working disk, and returns why it has failed. */
-    Optional<String> probe(Duration patience) throws InterruptedException {
+    WritePace pace() {
+        return pace;
+    }
+
+    /**
+     * Keeps the disk from returning until its writes are quick again. Call it before {@link
+     * #empty}.
+     */
+    void stall() {
+        stalled = disk;
+        pace = new WritePace();
+    }
+
+    /** Returns the disk that is out of service because of its writes. Thread-safe. */
+    Optional<Disk> stalled() {
+        return Optional.ofNullable(stalled);
+    }
+
+    /**
+     * Runs a round for a working disk, and returns why it has failed. {@link #pace} shows whether
+     * it hangs.
+     */
+    Optional<String> probe(Duration patience, boolean syncs) throws InterruptedException {
         DiskLock held = requireNonNull(lock);
         DeviceProbe reader = requireNonNull(device);
-        if (probe == null) {
-            probe =
-                    calls.submit(() ->
-                            held.isInPlace() && DiskLabel.existsIn(path) && reader.isReadable());
-            probeRounds = 0;
-        }
         if (++workingRounds > RETRY_ROUNDS_MAX) {
             retryRounds = RETRY_ROUNDS_MIN;
         }
-        Optional<Boolean> present = DiskCalls.poll(probe, patience);
-        if (present.isEmpty()) {
-            return ++probeRounds >= HANG_ROUNDS
-                    ? Optional.of("it does not respond")
-                    : Optional.empty();
+        Probe result =
+                advance(
+                        () -> held.isInPlace() && DiskLabel.existsIn(path) && reader.isIntact(),
+                        () -> held.write(syncs),
+                        syncs,
+                        patience);
+        if (result != null && result.writeError() != null) {
+            stall();
+            return Optional.of("it cannot be written: " + result.writeError());
         }
-        probe = null;
-        return present.get()
+        return result == null || result.isPresent()
                 ? Optional.empty()
-                : Optional.of("its directory was deleted or unmounted, or cannot be read");
+                : Optional.of("its directory was deleted or unmounted, or its label is unreadable");
+    }
+
+    /** Runs a round for a stalled disk, and returns whether it has recovered or is gone. */
+    private boolean hasRecovered(Disk old, Duration patience, boolean mustBeQuick)
+            throws InterruptedException {
+        Probe result = advance(() -> old.label().isIntactIn(path), this::writeFile, true, patience);
+        return result != null
+                && (!result.isPresent() || (mustBeQuick ? pace.isQuick() : result.isSynced()));
+    }
+
+    /** Starts a probe unless one is running. Returns null if it takes long. */
+    private @Nullable Probe advance(
+            BooleanSupplier isPresent, Write write, boolean syncs, Duration patience)
+            throws InterruptedException {
+        if (probe == null) {
+            probe =
+                    calls.submit(() ->
+                            isPresent.getAsBoolean()
+                                    ? time(write, syncs)
+                                    : new Probe(false, null, false, 0));
+        }
+        Probe result = DiskCalls.poll(probe, patience).orElse(null);
+        if (result == null) {
+            pace.onWaiting();
+        } else {
+            probe = null;
+            pace.onWritten(result.isSynced(), result.elapsedMs());
+        }
+        return result;
+    }
+
+    private static Probe time(Write write, boolean syncs) {
+        long startNs = System.nanoTime();
+        try {
+            write.run();
+        } catch (IOException e) {
+            if (!DiskCalls.isFull(e)) {
+                return new Probe(true, Inspection.describe(e), false, 0);
+            }
+        }
+        return new Probe(
+                true, null, syncs, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
     }
 
     /**
      * Runs a round for an empty bay. Returns the content once it has been the same twice in a row,
      * so that a directory is left alone while it is being deleted or mounted.
+     *
+     * @param mustBeQuick whether a stalled disk needs more than one successful write to return
      */
-    Optional<Inspection> inspect(Duration patience) throws InterruptedException {
+    Optional<Inspection> inspect(Duration patience, boolean mustBeQuick)
+            throws InterruptedException {
         roundsUntilRetry = Math.max(0, roundsUntilRetry - 1);
+        Disk old = stalled;
+        if (old != null && !(released.isDone() && hasRecovered(old, patience, mustBeQuick))) {
+            return Optional.empty();
+        }
+        stalled = null;
         if (inspection == null) {
             inspection = calls.submit(() -> Inspection.of(path));
         }

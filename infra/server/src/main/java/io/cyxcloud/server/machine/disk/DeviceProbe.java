@@ -3,6 +3,7 @@ package io.cyxcloud.server.machine.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -17,10 +18,13 @@ final class DeviceProbe implements AutoCloseable {
 
     private final ByteBuffer block =
             ByteBuffer.allocateDirect(2 * BLOCK_BYTES).alignedSlice(BLOCK_BYTES);
-    private final @Nullable FileChannel channel;
+    private final FileChannel channel;
+    private final ByteBuffer expected;
 
-    /** On a file system without direct I/O, the probe always succeeds. */
-    DeviceProbe(Path directory) {
+    /** On a file system without direct I/O, the probe reads through the page cache. */
+    DeviceProbe(Path directory) throws IOException {
+        Path label = directory.resolve(DiskLabel.FILE_NAME);
+        expected = ByteBuffer.wrap(Files.readAllBytes(label));
         FileChannel opened = null;
         try {
             // Loaded by name, because the compiler's warning about it cannot be suppressed.
@@ -29,22 +33,20 @@ final class DeviceProbe implements AutoCloseable {
                             Class.forName("com.sun.nio.file.ExtendedOpenOption")
                                     .getField("DIRECT")
                                     .get(null);
-            opened =
-                    FileChannel.open(
-                            directory.resolve(DiskLabel.FILE_NAME),
-                            StandardOpenOption.READ,
-                            direct);
+            opened = FileChannel.open(label, StandardOpenOption.READ, direct);
             var _ = opened.read(block.clear().limit(BLOCK_BYTES), 0);
         } catch (IOException | ReflectiveOperationException | UnsupportedOperationException e) {
             close(opened);
-            opened = null;
+            opened = FileChannel.open(label, StandardOpenOption.READ);
         }
         channel = opened;
     }
 
-    boolean isReadable() {
+    /** Returns whether the label can be read, and has not changed. */
+    boolean isIntact() {
         try {
-            return channel == null || channel.read(block.clear().limit(BLOCK_BYTES), 0) > 0;
+            return channel.read(block.clear().limit(BLOCK_BYTES), 0) > 0
+                    && block.flip().equals(expected);
         } catch (IOException e) {
             return false;
         }

@@ -1,7 +1,9 @@
 package io.cyxcloud.server.machine.disk;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.server.machine.core.DiskName;
 import io.cyxcloud.server.pki.SecretsDirectory;
+import io.cyxcloud.shardstore.reconcile.DamageCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -56,6 +58,12 @@ public record Disk(Path root, DiskLabel label) {
     /** Returns the storage node's data directory. */
     public Path shards() {
         return root.resolve(SHARDS).resolve(name().toString());
+    }
+
+    /** Makes the disk's node check all of its shards, now or when it starts. */
+    void markSuspect() throws IOException {
+        DurableFiles.replace(
+                DurableFiles.createDirectories(shards()).resolve(DamageCheck.MARKER), "");
     }
 
     /** Returns the log replica's directory, which exists only on disks that have one. */

@@ -11,6 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs file operations on other threads, because a failing device can block them for good. Platform
@@ -19,6 +20,8 @@ import java.util.concurrent.TimeoutException;
 final class DiskCalls implements AutoCloseable {
     /** Long enough for a disk to spin up. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private static final long POLL_MS = 100;
 
     private final ExecutorService threads =
             Executors.newCachedThreadPool(
@@ -34,15 +37,28 @@ final class DiskCalls implements AutoCloseable {
 
     /** Returns a call's result, or throws its exception or one for a timeout. */
     static <T> T await(Future<T> result) throws IOException {
+        return await(result, () -> true);
+    }
+
+    /** Like {@link #await(Future)}, but also gives up once the disk is out of service. */
+    static <T> T await(Future<T> result, BooleanSupplier isInService) throws IOException {
         try {
-            return result.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            for (long waitedMs = 0; waitedMs < TIMEOUT.toMillis(); waitedMs += POLL_MS) {
+                try {
+                    return result.get(POLL_MS, TimeUnit.MILLISECONDS);
+                } catch (TimeoutException e) {
+                    if (!isInService.getAsBoolean()) {
+                        throw new IOException("it is out of service", e);
+                    }
+                }
+            }
+            throw new IOException("no response within " + TIMEOUT.toSeconds() + " s");
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException unchecked) {
                 throw unchecked;
             }
             throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
-        } catch (TimeoutException e) {
-            throw new IOException("no response within " + TIMEOUT.toSeconds() + " s", e);
+
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");

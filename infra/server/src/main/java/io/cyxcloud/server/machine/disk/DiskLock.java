@@ -3,6 +3,7 @@ package io.cyxcloud.server.machine.disk;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.server.error.OperatorException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -73,6 +74,17 @@ final class DiskLock implements AutoCloseable {
             return fileKey(file).equals(fileKey);
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    /**
+     * Overwrites a byte of the locked file, which needs neither a new descriptor nor, after the
+     * first time, space.
+     */
+    void write(boolean syncs) throws IOException {
+        var _ = channel.write(ByteBuffer.allocate(1), 0);
+        if (syncs) {
+            channel.force(false);
         }
     }
 

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,18 @@ import org.slf4j.LoggerFactory;
 final class DiskMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
 
+    /** A write without a sync already reveals a frozen or read-only file system. */
+    private static final int ROUNDS_PER_SYNC = 3;
+
+    /** The patience when no other disk is quick, so that the whole host may be stalling. */
+    private static final int HOST_STALL_ROUNDS = 30;
+
+    /** The patience with a machine's only disk, if other machines can take over. */
+    private static final int SOLE_DISK_ROUNDS = 8;
+
+    /** With fewer disks or machines, the log cannot continue without one of them. */
+    private static final int REDUNDANT_COUNT = 3;
+
     private final List<Bay> bays;
     private final RosterStore roster;
     private final DiskSet.SharedCopier copier;
@@ -41,6 +54,7 @@ final class DiskMonitor {
     private final Map<Path, String> problems = new ConcurrentSkipListMap<>();
     private final Map<Disk, Mount> mounts = new HashMap<>();
     private volatile List<Disk> healthy = List.of();
+    private long round;
 
     /** The disks in the roster at startup, because their paths change as they are found. */
     private List<DiskEntry> atStart = List.of();
@@ -113,15 +127,26 @@ final class DiskMonitor {
      * @param patience how long to wait for each, before its result is left to the next round
      */
     void runRound(Duration patience) throws IOException, InterruptedException {
-        for (Bay bay : bays) {
-            if (bay.disk().isPresent()) {
-                bay.probe(patience).ifPresent(reason -> remove(bay, reason));
-            }
+        boolean syncs =
+                round < WritePace.QUICK_SYNCS
+                        || round % ROUNDS_PER_SYNC == 0
+                        || anyPace(WritePace::isInDoubt);
+        round++;
+        for (Bay bay : filled()) {
+            bay.probe(patience, syncs).ifPresent(reason -> remove(bay, reason));
         }
+        filled().forEach(this::judgePace);
         applyReports();
+        if (anyPace(WritePace::isOverdue)) {
+            return;
+        }
         for (Bay bay : bays) {
             Optional<Inspection> content =
-                    bay.disk().isPresent() ? Optional.empty() : bay.inspect(patience);
+                    bay.disk().isPresent()
+                            ? Optional.empty()
+                            : bay.inspect(
+                                    patience,
+                                    filled().stream().anyMatch(other -> other.pace().isQuick()));
             // Without a working disk, a new one would start the machine again with no data.
             if (content.isEmpty()
                     || bay.isBackingOff()
@@ -132,6 +157,41 @@ final class DiskMonitor {
             if (bay.disk().isPresent()) {
                 announce(bay.disk().get());
             }
+        }
+    }
+
+    private List<Bay> filled() {
+        return bays.stream().filter(bay -> bay.disk().isPresent()).toList();
+    }
+
+    private boolean anyPace(Predicate<WritePace> condition) {
+        return filled().stream().map(Bay::pace).anyMatch(condition);
+    }
+
+    private String fileSystem(Bay bay) {
+        return bay.disk().map(mounts::get).orElseThrow().fileSystem();
+    }
+
+    private void judgePace(Bay bay) {
+        List<WritePace> others =
+                filled().stream()
+                        .filter(other -> !fileSystem(other).equals(fileSystem(bay)))
+                        .map(Bay::pace)
+                        .toList();
+        List<MachineEntry> machines = roster.current().members();
+        boolean isSole = bays.size() == 1 && machines.size() >= REDUNDANT_COUNT;
+        // A slow disk is better than none: it leaves only if the cluster has all the others.
+        List<DiskEntry> all = machines.stream().flatMap(one -> one.memberDisks().stream()).toList();
+        boolean isDispensable =
+                (machines.size() == 1 ? all.size() : machines.size()) >= REDUNDANT_COUNT
+                        && all.stream().allMatch(disk -> disk.state().isWorking());
+        if (bay.pace().hangs(others, isSole ? SOLE_DISK_ROUNDS : HOST_STALL_ROUNDS)) {
+            bay.stall();
+            remove(bay, "it does not respond");
+        } else if (isDispensable && bay.pace().isSlow(others)) {
+            bay.stall();
+            remove(bay, "its writes are far slower than those of the other disks");
+            bay.backOff();
         }
     }
 
@@ -149,7 +209,8 @@ final class DiskMonitor {
                         }
                     });
         }
-        if (!healthy.isEmpty()) {
+        // This thread must not wait for a disk that it may have to remove.
+        if (!healthy.isEmpty() && !anyPace(WritePace::isOverdue)) {
             recordStates();
         }
     }
@@ -228,7 +289,16 @@ final class DiskMonitor {
         bay.lock();
         try {
             bay.requireWritable();
-            copyFilesTo(new Disk(bay.path(), label));
+            Disk disk = new Disk(bay.path(), label);
+            calls.call(() -> {
+                if (!label.isIntactIn(disk.root()) || DiskSet.readRoster(disk).isEmpty()) {
+                    LOG.warn("disk {} has damaged files, and is being repaired", disk);
+                    disk.markSuspect();
+                }
+                return disk;
+            });
+            bay.label(label);
+            copyFilesTo(disk);
         } catch (IOException e) {
             if (!DiskCalls.isFull(e)) {
                 throw e;

@@ -225,7 +225,7 @@ public final class DiskSet implements AutoCloseable {
         List<String> failures = new ArrayList<>();
         for (Map.Entry<Disk, Future<Disk>> write : pending.entrySet()) {
             try {
-                DiskCalls.await(write.getValue());
+                DiskCalls.await(write.getValue(), () -> healthy().contains(write.getKey()));
             } catch (InterruptedIOException e) {
                 throw e;
             } catch (IOException e) {
@@ -333,6 +333,16 @@ public final class DiskSet implements AutoCloseable {
         return healthy().stream().filter(disk -> disk.number() == number).findFirst();
     }
 
+    /** Returns whether a disk is out of service because its writes hang, crawl or fail. */
+    public boolean isStalled(Disk disk) {
+        return found.keySet().stream().anyMatch(bay -> bay.stalled().equals(Optional.of(disk)));
+    }
+
+    /** Returns whether any disk {@link #isStalled}. */
+    public boolean hasStalled() {
+        return found.keySet().stream().anyMatch(bay -> bay.stalled().isPresent());
+    }
+
     /** Returns why each listed directory without a working disk has none. */
     public List<String> problems() {
         return monitor().problems();
@@ -402,7 +412,7 @@ public final class DiskSet implements AutoCloseable {
         stopWatching();
         for (Bay bay : found.keySet()) {
             try {
-                DiskCalls.await(bay.empty());
+                DiskCalls.await(bay.empty(), () -> bay.stalled().isEmpty());
             } catch (IOException e) {
                 LOG.warn("failed to unlock {}: {}", bay.path(), e.toString());
             }

@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -39,6 +40,10 @@ sealed interface Inspection {
         try {
             Mount mount = Mount.of(directory);
             List<String> entries = entries(directory);
+            Optional<DiskLabel> spare = DiskLabel.ofSpare(entries);
+            if (spare.isPresent()) {
+                return labelled(Disk.in(directory).map(Disk::label).orElse(spare.get()), mount);
+            }
             return entries.contains(DiskLabel.FILE_NAME)
                     ? labelled(DiskLabel.read(directory), mount)
                     : unlabelled(directory, entries, mount);

@@ -358,7 +358,10 @@ public final class Machine implements AutoCloseable {
         if (running != null) {
             running.checkNodes();
         }
-        disklessRounds = files.disks().healthy().isEmpty() ? disklessRounds + 1 : 0;
+        disklessRounds =
+                files.disks().healthy().isEmpty() && !files.disks().hasStalled()
+                        ? disklessRounds + 1
+                        : 0;
         if (disklessRounds == DISKLESS_ROUNDS_MAX) {
             onFailure.accept("no disk works: " + String.join("; ", files.disks().problems()));
         }

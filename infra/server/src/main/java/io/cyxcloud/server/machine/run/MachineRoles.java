@@ -3,14 +3,18 @@ package io.cyxcloud.server.machine.run;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.placement.store.BoundedRocksDb;
 import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.context.CloseableStack;
 import io.cyxcloud.server.context.ProcessContext;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.machine.core.Retirement;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.disk.DiskSet;
 import io.cyxcloud.server.machine.disk.RosterStore;
 import io.cyxcloud.server.process.StartupWatch;
+import io.cyxcloud.server.roles.NodeRole;
 import io.cyxcloud.server.roles.RoleKind;
 import java.io.IOException;
 import java.time.Duration;
@@ -78,8 +82,9 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
         keeper(RoleKind.PLACEMENT)
                 .want(
                         state.map(disk ->
-                                        wanted(
+                                        stateful(
                                                 RoleKind.PLACEMENT,
+                                                disk,
                                                 List.of(disk, standbys),
                                                 () -> plan.placement(disk, standbys)))
                                 .orElse(null));
@@ -102,7 +107,11 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
             keeper(RoleKind.REPAIR)
                     .want(
                             state.map(disk ->
-                                            wanted(RoleKind.REPAIR, disk, () -> plan.repair(disk)))
+                                            stateful(
+                                                    RoleKind.REPAIR,
+                                                    disk,
+                                                    disk,
+                                                    () -> plan.repair(disk)))
                                     .orElse(null));
             plan.optionalRoles()
                     .forEach(
@@ -123,6 +132,9 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
 
     /** Reports the disks whose nodes have failed. Does not block. */
     synchronized void checkNodes() {
+        if (disks.hasStalled()) {
+            BoundedRocksDb.replaceBlockedThreads();
+        }
         for (Disk disk : disks.healthy()) {
             if (isNodeRunning(disk)) {
                 context.healthChecks()
@@ -178,11 +190,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                         .filter(retirement -> id.equals(retirement.successor()))
                         .findFirst()
                         .map(old -> "%s is replacing %s".formatted(id, old.node())));
-        AutoCloseable node = RoleKind.NODE.start(plan.node(disk), context);
-        return () -> {
-            node.close();
-            context.healthChecks().remove(id.value());
-        };
+        return NodeRole.startOnLabelledDisk(plan.node(disk), context);
     }
 
     /** The scheme follows the cluster map, so earlier objects would get less redundancy. */
@@ -231,6 +239,26 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private synchronized boolean isNodeRunning(Disk disk) {
         RoleKeeper node = nodes.get(disk.number());
         return node != null && node.isRunning();
+    }
+
+    /**
+     * Describes a role with stores on a disk. Its successor does not wait for a disk that hangs.
+     */
+    private RoleKeeper.Wanted stateful(
+            RoleKind kind, Disk disk, Object key, Callable<CyxConfig> config) {
+        RoleKeeper.Wanted plain = wanted(kind, key, config);
+        Callable<AutoCloseable> start =
+                () -> {
+                    DataFormat.valueOf(kind.name()).restore(disk.state().resolve(kind.command()));
+                    CloseableStack role = (CloseableStack) plain.start().call();
+                    return () -> {
+                        if (disks.isStalled(disk)) {
+                            role.abandon();
+                        }
+                        role.close();
+                    };
+                };
+        return new RoleKeeper.Wanted(key, start, plain.onFailure());
     }
 
     private RoleKeeper.Wanted wanted(RoleKind kind, Object key, Callable<CyxConfig> config) {

@@ -1,6 +1,7 @@
 package io.cyxcloud.server.status.core;
 
 import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.StorageClass;
@@ -96,6 +97,13 @@ public record HealthVerdict(State state, List<String> reasons) {
                 nodes.stream().filter(node -> node.usedFraction() > FILL_MAX).count(),
                 "node is more than 90 % full",
                 "nodes are more than 90 % full");
+        for (NodeStatus node : nodes) {
+            if (node.info().health().acceptsShards()
+                    && node.heartbeat() != null
+                    && node.heartbeat().scrubPermille() == Heartbeat.SUSPECT) {
+                warnings.add(node.info().id() + " has damaged files, and is checking its shards");
+            }
+        }
         State state =
                 !critical.isEmpty()
                         ? State.UNAVAILABLE

@@ -50,7 +50,7 @@ function nodeDetail(node, nowMs) {
     rows.push(['Requests in flight', number(node.requestsInFlight)],
       ['Reads, p99', (node.readP99Us / 1000).toFixed(2) + ' ms'],
       ['Durable writes, p99', (node.writeP99Us / 1000).toFixed(2) + ' ms'],
-      ['Scrubbed this round', percent(node.scrubPermille / 1000)],
+      ['Scrubbed this round', node.scrubPermille < 0 ? 'Checking for damage' : percent(node.scrubPermille / 1000)],
       ['Found corrupt', number(node.corruptCount)],
       ['Up since', time(node.startedMs)]);
   }

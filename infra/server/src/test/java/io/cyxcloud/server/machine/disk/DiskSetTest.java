@@ -12,6 +12,9 @@ import io.cyxcloud.server.machine.core.MachineIdentity;
 import io.cyxcloud.server.machine.core.PortBlock;
 import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.process.DirectoryTree;
+import io.cyxcloud.shardstore.reconcile.DamageCheck;
+import io.cyxcloud.testkit.FileDamage;
+import io.cyxcloud.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +23,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -175,6 +180,7 @@ class DiskSetTest {
         assertThat(RosterFile.read(root.resolve("a/cluster/roster.json")))
                 .isEqualTo(both.roster.current());
         Files.writeString(root.resolve("a/disk.json"), "damaged");
+        deleteSpareLabel("a");
         assertThat(restart("a", "b").states()).containsExactly("d1 FAILED", "d2 ACTIVE");
         closeAll();
         assertRejected("cannot be read", "a", "new");
@@ -236,14 +242,59 @@ class DiskSetTest {
     }
 
     @Test
-    void aDiskThatLostOnlyItsLabelIsNotFormatted() throws Exception {
+    void aDiskThatLostBothLabelsIsNotFormatted() throws Exception {
         Started machine = start("a", "b");
         Disk disk = machine.disks.healthy().getFirst();
         DataFormat.NODE.require(disk.shards());
         Files.delete(disk.root().resolve(DiskLabel.FILE_NAME));
+        deleteSpareLabel("a");
         machine.rounds(4);
         assertThat(machine.states()).containsExactly("d1 FAILED", "d2 ACTIVE");
         assertThat(disk.shards().resolve(DataFormat.NODE.fileName())).exists();
+    }
+
+    private void deleteSpareLabel(String name) throws IOException {
+        try (var spares = Files.newDirectoryStream(root.resolve(name), "label_*")) {
+            Files.delete(spares.iterator().next());
+        }
+    }
+
+    @Test
+    void aDiskWithDamageInEveryFileIsRepairedAndMarkedAsSuspect() throws Exception {
+        Random random = new Random(Seeds.next());
+        Started machine = start("a", "b");
+        Disk disk = machine.disks.healthy().getFirst();
+        for (FileDamage damage : FileDamage.values()) {
+            for (boolean restarts : List.of(true, false)) {
+                for (Path file : FileDamage.filesIn(disk.root())) {
+                    damage.apply(file, random);
+                }
+                machine = restarts ? restart("a", "b") : machine;
+                machine.rounds(3);
+                assertThat(machine.states()).containsExactly("d1 ACTIVE", "d2 ACTIVE");
+                assertThat(Disk.in(disk.root())).contains(disk);
+                assertThat(DiskSet.readRoster(disk)).contains(machine.roster.current());
+                assertThat(Files.deleteIfExists(disk.shards().resolve(DamageCheck.MARKER)))
+                        .isTrue();
+            }
+        }
+    }
+
+    @Test
+    void aDamagedDiskOfAnotherClusterIsNotAdopted() throws IOException {
+        start("a", "b");
+        start("other");
+        closeAll();
+        DirectoryTree.delete(root.resolve("a"));
+        Files.move(root.resolve("other"), root.resolve("a"));
+        Files.writeString(root.resolve("a/disk.json"), "damaged");
+        assertRejected("different clusters", "a", "b");
+    }
+
+    @Test
+    void aWriteStopsWaitingForADiskThatIsOutOfService() {
+        assertThatThrownBy(() -> DiskCalls.await(new CompletableFuture<>(), () -> false))
+                .hasMessage("it is out of service");
     }
 
     @Test

@@ -36,6 +36,7 @@ final class DurableStore {
     private final String task;
     private final String topicId;
     private final OpenStore store;
+    private final Thread opener = Thread.currentThread();
     private volatile Compaction compaction;
 
     // guarded by this
@@ -71,7 +72,10 @@ final class DurableStore {
             }
             directory.announce(
                     task, start.snapshot().map(Snapshot::position).orElse(ChangelogPosition.START));
-            RocksStore rows = RocksStore.open(directory.live(), budgetBytes);
+            RocksStore rows =
+                    start.snapshot().isPresent()
+                            ? RocksStore.openSnapshot(directory.live(), budgetBytes)
+                            : RocksStore.open(directory.live(), budgetBytes);
             return new DurableStore(directory, task, start, rows);
         } catch (NoSuchFileException e) {
             directory.deleteAll();
@@ -86,6 +90,11 @@ final class DurableStore {
 
     OpenStore store() {
         return store;
+    }
+
+    /** Returns whether the store is damaged, and belongs to a task of the calling thread. */
+    boolean mustBeClosedByCaller() {
+        return store.rows().isDamaged() && opener.equals(Thread.currentThread());
     }
 
     Compaction lastCompaction() {

@@ -85,6 +85,8 @@ public final class LiveStores implements AutoCloseable {
      * has locked the state directory, before starting it.
      */
     public synchronized void start() throws IOException {
+        StoreSettings settings = context.settings();
+        StoreDirectory.forgetAnnounced(settings.stateDir().resolve(settings.applicationId()));
         findSlots();
         for (StoreSlot slot : slots.values()) {
             try {
@@ -123,9 +125,20 @@ public final class LiveStores implements AutoCloseable {
         }
     }
 
-    /** Renews the time for which the calling stream thread may wait for stores. */
-    public static void onPoll() {
+    /**
+     * Renews the time for which the calling stream thread may wait for stores.
+     *
+     * @throws IllegalStateException if a query has found one of the thread's stores damaged. Kafka
+     *     Streams then closes the store, which discards it
+     */
+    public void onPoll() {
         WAITED_NS.get()[0] = 0;
+        for (StoreSlot slot : slots.values()) {
+            DurableStore open = slot.current();
+            if (open != null && open.mustBeClosedByCaller()) {
+                throw new IllegalStateException("the store " + slot + " is damaged");
+            }
+        }
     }
 
     /** Describes the stores for which tasks are waiting; empty if there is none. */

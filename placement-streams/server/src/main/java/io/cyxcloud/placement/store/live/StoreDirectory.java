@@ -123,6 +123,20 @@ record StoreDirectory(Path root, Path tasks, TopicPartition changelog) {
         Files.createDirectories(directory.resolve(STREAMS_PLACEHOLDER));
     }
 
+    /**
+     * Deletes the reported positions. They have no checksum, and a malformed one stops Kafka
+     * Streams.
+     */
+    static void forgetAnnounced(Path tasks) throws IOException {
+        if (Files.exists(tasks)) {
+            for (Path task : list(tasks)) {
+                if (Files.isDirectory(task)) {
+                    Files.deleteIfExists(task.resolve(STREAMS_CHECKPOINT));
+                }
+            }
+        }
+    }
+
     static List<Path> list(Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.toList();

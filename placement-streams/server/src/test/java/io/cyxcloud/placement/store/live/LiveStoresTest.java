@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.cyxcloud.placement.store.BoundedRocksDb;
 import io.cyxcloud.placement.store.LiveRows;
 import io.cyxcloud.placement.store.RocksStore;
+import io.cyxcloud.testkit.FileDamage;
 import io.cyxcloud.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +17,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -233,17 +236,39 @@ class LiveStoresTest {
 
     @Test
     void aDamagedSnapshotIsReplaced() throws Exception {
-        for (String name : List.of("SNAPSHOT", "CURRENT", "MANIFEST", ".sst")) {
-            write("a", name);
-            slot.close(store);
-            for (Path file : files()) {
-                if (file.getFileName().toString().contains(name)) {
-                    Files.write(file, new byte[(int) Files.size(file) / 2]);
+        Random random = new Random(Seeds.next());
+        for (FileDamage damage : FileDamage.values()) {
+            for (String name : List.of("SNAPSHOT", "CURRENT", "MANIFEST", "OPTIONS", ".sst", "")) {
+                write(damage + name, "value");
+                slot.close(store);
+                for (Path file : files()) {
+                    if (file.getFileName().toString().contains(name)) {
+                        damage.apply(file, random);
+                    }
                 }
+                open();
+                if (catchThrowable(this::rows) instanceof RocksStore.Failure) {
+                    slot.close(store);
+                    open();
+                }
+                assertThat(rows()).as("%s %s", damage, name).isEqualTo(changelog.rows());
             }
-            open();
-            assertThat(rows()).isEqualTo(Map.of("a", name));
         }
+        assertThat(losses).isEmpty();
+    }
+
+    @Test
+    void aManifestWithoutItsLastByteIsNotTakenForAnEarlierState() throws Exception {
+        write("a", "1");
+        slot.close(store);
+        for (Path file : files()) {
+            if (file.getFileName().toString().startsWith("MANIFEST")) {
+                Files.write(
+                        file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 1));
+            }
+        }
+        open();
+        assertThat(rows()).isEqualTo(Map.of("a", "1"));
     }
 
     @Test
@@ -256,6 +281,7 @@ class LiveStoresTest {
         }
         open();
         assertThatThrownBy(this::rows).isInstanceOf(RocksStore.Failure.class);
+        assertThatThrownBy(stores::onPoll).hasMessageContaining("rows-0 is damaged");
 
         slot.close(store);
         open();
@@ -434,6 +460,7 @@ class LiveStoresTest {
 
     private static void awaitCondition(Callable<Boolean> condition) {
         Awaitility.await()
+                .pollInSameThread()
                 .atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(5))

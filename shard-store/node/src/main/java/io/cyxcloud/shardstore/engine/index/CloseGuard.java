@@ -13,7 +13,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CloseGuard {
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
+    private final DamageSigns damage;
     private boolean closed;
+
+    public CloseGuard(DamageSigns damage) {
+        this.damage = damage;
+    }
 
     /** Runs the work. Throws UNAVAILABLE if the guard is closed or the index fails. */
     public <T extends @Nullable Object> T callIfOpen(Supplier<T> work) {
@@ -24,6 +29,7 @@ public final class CloseGuard {
             }
             return work.get();
         } catch (ShardIndex.IndexException e) {
+            damage.add(e);
             throw new ShardException(ShardFailure.UNAVAILABLE, String.valueOf(e.getMessage()), e);
         } finally {
             lock.readLock().unlock();

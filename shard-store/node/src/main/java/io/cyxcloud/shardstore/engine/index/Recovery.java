@@ -26,8 +26,9 @@ public final class Recovery {
      * The recovered state.
      *
      * @param end the position of the next write; torn records beyond it are still in the file
+     * @param foundDamage whether files had changed in a way that a crash does not explain
      */
-    public record Result(ShardIndex index, SegmentUsage usage, LogPoint end) {}
+    public record Result(ShardIndex index, SegmentUsage usage, LogPoint end, boolean foundDamage) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
     private static final int PAGE = RecordCodec.ALIGNMENT_BYTES;
@@ -59,12 +60,14 @@ public final class Recovery {
         try {
             deleteObsoleteSegments(files, index);
             NavigableMap<Long, Long> sizes = files.sizes();
+            boolean foundDamage = hasLostRecords(index, sizes) || index.replacesDamaged();
             LogPoint checkpoint = index.checkpoint().orElse(LogPoint.START);
             if (!checkpoint.equals(LogPoint.START)
                     && checkpoint.offset() > sizes.getOrDefault(checkpoint.segment(), -1L)) {
                 LOG.warn("the index is ahead of the segments; rebuilding it");
                 index.close();
                 index = source.create();
+                foundDamage = true;
                 checkpoint = LogPoint.START;
             }
             SegmentUsage usage = SegmentUsage.of(sizes, index.liveBytes());
@@ -72,11 +75,27 @@ public final class Recovery {
             if (sizes.containsKey(end.segment())) {
                 usage.setSizeBytes(end.segment(), end.offset());
             }
-            return new Result(index, usage, end);
+            return new Result(index, usage, end, foundDamage);
         } catch (IOException | RuntimeException e) {
             index.close();
             throw e;
         }
+    }
+
+    /** Returns whether a segment is too short for its live records, or has newly disappeared. */
+    private static boolean hasLostRecords(ShardIndex index, NavigableMap<Long, Long> sizes) {
+        IndexChanges changes = new IndexChanges();
+        boolean isLost = false;
+        for (var live : index.liveBytes().entrySet()) {
+            isLost |= live.getValue() > sizes.getOrDefault(live.getKey(), 0L);
+            if (!sizes.containsKey(live.getKey())) {
+                changes.liveBytes.put(live.getKey(), Optional.empty());
+            }
+        }
+        if (isLost) {
+            index.apply(changes);
+        }
+        return isLost;
     }
 
     /** Deletes segments that were marked obsolete just before a crash. */

@@ -63,6 +63,7 @@ public final class RocksIndex implements ShardIndex {
     private final Options options;
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
     private final RocksDB db;
+    private boolean replacesDamaged;
 
     private RocksIndex(Path directory, boolean readOnly) throws RocksDBException {
         BlockBasedTableConfig table =
@@ -91,13 +92,19 @@ public final class RocksIndex implements ShardIndex {
         }
     }
 
-    /** Opens the index, or replaces it with an empty one if it cannot be opened. */
+    /** Opens the index, or replaces it with an empty one if it is damaged. */
     static RocksIndex open(Path directory) {
         RocksDB.loadLibrary();
         try {
             RocksIndex index = new RocksIndex(directory, false);
-            if (index.checkOrInitFormat()) {
-                return index;
+            try {
+                index.db.verifyChecksum();
+                if (index.checkOrInitFormat()) {
+                    return index;
+                }
+            } catch (RocksDBException e) {
+                index.close();
+                throw e;
             }
             index.close();
             LOG.warn("index {} has a different format and will be rebuilt", directory);
@@ -107,7 +114,14 @@ public final class RocksIndex implements ShardIndex {
             }
             LOG.warn("index {} is unreadable and will be rebuilt: {}", directory, e.getMessage());
         }
-        return create(directory);
+        RocksIndex created = create(directory);
+        created.replacesDamaged = true;
+        return created;
+    }
+
+    @Override
+    public boolean replacesDamaged() {
+        return replacesDamaged;
     }
 
     /** Replaces any existing index with an empty one. */

@@ -32,6 +32,11 @@ public interface ShardIndex extends AutoCloseable {
         }
     }
 
+    /** Returns whether this index was created in place of a damaged one. */
+    default boolean replacesDamaged() {
+        return false;
+    }
+
     /** Returns a shard's entry, or empty if it was never stored or has been deleted. */
     Optional<IndexEntry> find(ShardId shard);
 

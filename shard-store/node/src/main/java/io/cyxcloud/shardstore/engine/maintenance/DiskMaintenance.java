@@ -2,6 +2,7 @@ package io.cyxcloud.shardstore.engine.maintenance;
 
 import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
 import io.cyxcloud.shardstore.engine.api.SpacePressure;
+import io.cyxcloud.shardstore.engine.index.DamageSigns;
 import io.cyxcloud.shardstore.engine.index.SegmentUsage;
 import io.cyxcloud.shardstore.engine.log.DiskErrors;
 import java.io.IOException;
@@ -38,6 +39,7 @@ public final class DiskMaintenance {
     private final Supplier<SpacePressure> space;
     private final ConcurrentSkipListSet<Long> suspects = new ConcurrentSkipListSet<>();
     private final CountDownLatch stopping = new CountDownLatch(1);
+    private final DamageSigns damage;
     private final Thread thread;
     private volatile @Nullable String compactionError;
     // Bytes that may be scrubbed now; can be negative. Confined to the maintenance thread.
@@ -56,7 +58,9 @@ public final class DiskMaintenance {
             Scrubber scrubber,
             SegmentUsage usage,
             DiskMaintenanceConfig config,
-            Supplier<SpacePressure> space) {
+            Supplier<SpacePressure> space,
+            DamageSigns damage) {
+        this.damage = damage;
         this.name = name;
         this.probe = probe;
         this.compactor = compactor;
@@ -74,6 +78,7 @@ public final class DiskMaintenance {
     /** Schedules full verification of a segment on which an operation failed. */
     public void markSuspect(long segment) {
         suspects.add(segment);
+        damage.add();
     }
 
     /** Returns the probe or compaction failure that degrades the disk, or null. */
@@ -101,8 +106,13 @@ public final class DiskMaintenance {
                     scrubber.verifySegment(segment);
                 }
                 compact();
+                long corruptCount = scrubber.corruptCount();
                 scrub();
+                if (scrubber.corruptCount() > corruptCount) {
+                    damage.add();
+                }
             } catch (IOException | RuntimeException e) {
+                damage.add(e);
                 LOG.warn("background maintenance of {} failed; will retry", name, e);
             }
         }

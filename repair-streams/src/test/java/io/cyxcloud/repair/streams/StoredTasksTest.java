@@ -8,19 +8,19 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class UncleanTasksTest {
+class StoredTasksTest {
     @Test
-    void onlyTasksWithoutACheckpointAreDeleted(@TempDir Path state) throws IOException {
+    void allTasksAreDeletedButNotTheLock(@TempDir Path state) throws IOException {
         Files.createFile(Files.createDirectories(state.resolve("0_0/rocksdb")).resolve("CURRENT"));
         Path clean =
                 Files.createFile(
                         Files.createDirectory(state.resolve("0_1")).resolve(".checkpoint"));
         Path lock = Files.createFile(state.resolve(".lock"));
 
-        UncleanTasks.delete(state);
+        StoredTasks.delete(state);
 
         assertThat(state.resolve("0_0")).doesNotExist();
-        assertThat(clean).exists();
+        assertThat(clean).doesNotExist();
         assertThat(lock).exists();
     }
 }

@@ -1,0 +1,74 @@
+package io.cyxcloud.server.machine.disk;
+
+import java.util.List;
+
+/**
+ * Judges a disk by the time that its probes take, compared with the machine's other file systems
+ * (D443). Waiting is counted in rounds of about a second, so a pause of the whole process does not
+ * look like a hanging disk. Does no I/O; not thread-safe.
+ */
+final class WritePace {
+    /** Leaves two thirds of the 15 s for a failover to the log and the stores. */
+    static final int HANG_ROUNDS = 4;
+
+    /** A busy disk has slow writes too, but not only those. */
+    static final int SLOW_SYNCS = 5;
+
+    /** After this many quick syncs in a row, a disk is evidence that the host works. */
+    static final int QUICK_SYNCS = 3;
+
+    static final long SLOW_MS = 500;
+    private static final int SLOW_FACTOR = 50;
+
+    private int waitedRounds;
+    private int slowSyncs;
+    private int quickSyncs;
+    private long syncMs;
+
+    /** Records a round in which the probe did not return. */
+    void onWaiting() {
+        if (++waitedRounds > 1) {
+            quickSyncs = 0;
+        }
+    }
+
+    void onWritten(boolean isSynced, long elapsedMs) {
+        waitedRounds = 0;
+        if (isSynced) {
+            syncMs = elapsedMs;
+            slowSyncs = elapsedMs >= SLOW_MS ? slowSyncs + 1 : 0;
+            quickSyncs = elapsedMs >= SLOW_MS ? 0 : Math.min(QUICK_SYNCS, quickSyncs + 1);
+        }
+    }
+
+    /** Returns whether the disk needs watching, for which all disks sync in every round. */
+    boolean isInDoubt() {
+        return waitedRounds > 0 || slowSyncs > 0;
+    }
+
+    /** Returns whether a write has waited for more than a round. */
+    boolean isOverdue() {
+        return waitedRounds > 1;
+    }
+
+    /**
+     * Returns whether writes hang: for a short time while another disk works, or else for {@code
+     * roundsMax}.
+     */
+    boolean hangs(List<WritePace> others, int roundsMax) {
+        return waitedRounds
+                > (others.stream().anyMatch(WritePace::isQuick) ? HANG_ROUNDS : roundsMax);
+    }
+
+    /** Returns whether writes are persistently far slower than on every other disk. */
+    boolean isSlow(List<WritePace> others) {
+        return slowSyncs >= SLOW_SYNCS
+                && !others.isEmpty()
+                && others.stream()
+                        .allMatch(other -> other.isQuick() && syncMs >= SLOW_FACTOR * other.syncMs);
+    }
+
+    boolean isQuick() {
+        return quickSyncs == QUICK_SYNCS;
+    }
+}

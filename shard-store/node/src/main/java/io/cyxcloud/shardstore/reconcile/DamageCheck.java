@@ -1,0 +1,142 @@
+package io.cyxcloud.shardstore.reconcile;
+
+import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.shardstore.engine.ShardEngine;
+import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
+import io.cyxcloud.shardstore.kafka.ShardEventSink;
+import io.cyxcloud.shardstore.protocol.ShardException;
+import io.cyxcloud.shardstore.protocol.ShardFailure;
+import io.cyxcloud.shardstore.protocol.ShardPage;
+import io.cyxcloud.shardstore.protocol.ShardRange;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds all lost and corrupt shards of a disk soon after any sign of damage, so that they are
+ * repaired before another disk fails (D441). Lost shards are also sought after every start, because
+ * recovery cannot tell them from unfinished writes. A marker file makes the check survive a
+ * restart, and lets others request it. Used by one thread, except for {@link #isPending}.
+ */
+public final class DamageCheck {
+    /** The name of the marker in a node's directory. */
+    public static final String MARKER = "suspect";
+
+    private static final Logger LOG = LoggerFactory.getLogger(DamageCheck.class);
+    private static final long BYTES_PER_SECOND =
+            DiskMaintenanceConfig.standard().scrubBytesPerSecond();
+    private static final int REPORTS_IN_FLIGHT_MAX = 256;
+
+    private final NodeId self;
+    private final ShardEngine engine;
+    private final LocalShards shards;
+    private final Path marker;
+    private final ShardEventSink eventSink;
+    private boolean isInventoryChecked;
+    private volatile boolean isPending;
+
+    /** Takes the only disk of a node. */
+    public DamageCheck(
+            NodeId self,
+            ShardEngine engine,
+            LocalShards shards,
+            Path directory,
+            ShardEventSink eventSink) {
+        this.self = self;
+        this.engine = engine;
+        this.shards = shards;
+        this.marker = directory.resolve(MARKER);
+        this.eventSink = eventSink;
+    }
+
+    /** Returns whether the disk may have damage that is not reported yet. */
+    public boolean isPending() {
+        return isPending;
+    }
+
+    /** Takes note of new signs of damage. */
+    public void poll() {
+        if (engine.damage().take()) {
+            request();
+        }
+        if (Files.exists(marker)) {
+            isPending = true;
+        }
+    }
+
+    /**
+     * Does the work that is due. After an exception, the next call repeats it.
+     *
+     * @param lost reports the shards that have disappeared, and returns their number
+     */
+    void step(IntSupplier lost, ReconcileSleeper sleeper) throws IOException {
+        poll();
+        // A ShardStored that is published again after a restart would undo an earlier report.
+        if ((isInventoryChecked && !isPending)
+                || engine.published().compareTo(engine.openedAt()) < 0) {
+            return;
+        }
+        int lostCount = lost.getAsInt();
+        isInventoryChecked = true;
+        if (lostCount > 0) {
+            request();
+        }
+        if (isPending) {
+            long corruptCount = reportCorrupt(sleeper);
+            LOG.warn(
+                    "node {}: checked all shards after a sign of damage: {} lost, {} corrupt",
+                    self,
+                    lostCount,
+                    corruptCount);
+            Files.deleteIfExists(marker);
+            isPending = false;
+        }
+    }
+
+    private void request() {
+        isPending = true;
+        try {
+            DurableFiles.replace(marker, "");
+        } catch (IOException e) {
+            LOG.warn("cannot create {}: {}", marker, e.toString());
+        }
+    }
+
+    /** Follows the index, which also lists the records that a scan of the segments would miss. */
+    private long reportCorrupt(ReconcileSleeper sleeper) {
+        List<CompletableFuture<?>> reports = new ArrayList<>();
+        long count = 0;
+        for (var all = new InventoryIterator(shards::list, ShardRange.all()); all.hasNext(); ) {
+            ShardPage.Entry shard = all.next();
+            sleeper.await(Duration.ofSeconds(shard.stat().sizeBytes()).dividedBy(BYTES_PER_SECOND));
+            try {
+                var _ = shards.verify(shard.id());
+            } catch (ShardException e) {
+                if (e.failure() == ShardFailure.CORRUPT) {
+                    count++;
+                    String detail = String.valueOf(e.getMessage());
+                    long nowMs = System.currentTimeMillis();
+                    reports.add(
+                            eventSink.publish(
+                                    new ShardCorrupt(shard.id(), self, "scrub", detail, nowMs)));
+                } else if (e.failure() != ShardFailure.NOT_FOUND) {
+                    throw e;
+                }
+            }
+            if (reports.size() == REPORTS_IN_FLIGHT_MAX || !all.hasNext()) {
+                reports.forEach(CompletableFuture::join);
+                reports.clear();
+            }
+        }
+        return count;
+    }
+}

@@ -1,0 +1,191 @@
+package io.cyxcloud.shardstore.reconcile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.events.chunk.ShardEvent;
+import io.cyxcloud.events.chunk.ShardState;
+import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.query.HeldShard;
+import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.shardstore.engine.ShardEngine;
+import io.cyxcloud.shardstore.engine.TestDirectories;
+import io.cyxcloud.shardstore.engine.TestShards;
+import io.cyxcloud.shardstore.kafka.ShardEventSink;
+import io.cyxcloud.shardstore.protocol.ShardPage;
+import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.cyxcloud.testkit.FileDamage;
+import io.cyxcloud.testkit.Seeds;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Damages the real files of an engine, and compares the reports with what is still readable. */
+final class DamageCheckTest {
+    /** Fills two segments. */
+    private static final int COUNT = 30;
+
+    private static final NodeId NODE = new NodeId("n1");
+
+    private final Random random = new Random(Seeds.next());
+    @TempDir Path root;
+
+    @Test
+    void everyShardIsIntactOrReportedAfterAnyDamage() throws IOException {
+        Path stopped = root.resolve("stopped");
+        Path crashed = root.resolve("crashed");
+        try (ShardEngine engine = filled(stopped)) {
+            var _ = TestDirectories.copy(stopped, crashed);
+            assertThat(engine.damage().take()).isFalse();
+        }
+        for (Path original : List.of(stopped, crashed)) {
+            for (FileDamage damage : FileDamage.values()) {
+                for (String name : List.of("CURRENT", "MANIFEST", ".sst", "0.seg", "1.seg", "")) {
+                    Path copy = TestDirectories.copy(original, root.resolve("copy"));
+                    damage(copy, name, damage);
+                    Files.createFile(copy.resolve(DamageCheck.MARKER));
+                    try (ShardEngine engine = ShardEngine.open(copy, TestShards.CONFIG)) {
+                        int countMax =
+                                !name.isEmpty() && !name.endsWith(".seg")
+                                        ? 0
+                                        : damage == FileDamage.FLIPPED ? 2 : COUNT;
+                        assertThat(checkAndRepair(engine, copy))
+                                .as("%s %s %s", original, damage, name)
+                                .isLessThanOrEqualTo(countMax);
+                    }
+                    TestDirectories.delete(copy);
+                }
+            }
+        }
+    }
+
+    @Test
+    void oneCorruptReadRevealsAllDamage() throws IOException {
+        try (ShardEngine engine = filled(root)) {
+            damage(root, ".seg", FileDamage.ZEROED);
+            assertThatThrownBy(() -> TestShards.read(engine, 2, 0, 1))
+                    .hasMessageContaining("CORRUPT");
+            assertThat(checkAndRepair(engine, root)).isEqualTo(COUNT);
+        }
+    }
+
+    @Test
+    void recoveryNoticesAMissingFileOnce() throws IOException {
+        for (String name : List.of(".sst", "0.seg", "1.seg")) {
+            Path directory = root.resolve(name);
+            filled(directory).close();
+            damage(directory, name, FileDamage.MISSING);
+            for (boolean isNew : List.of(true, false)) {
+                try (ShardEngine engine = ShardEngine.open(directory, TestShards.CONFIG)) {
+                    assertThat(engine.damage().take()).as(name).isEqualTo(isNew);
+                }
+            }
+        }
+    }
+
+    private static ShardEngine filled(Path directory) {
+        ShardEngine engine = ShardEngine.open(directory, TestShards.CONFIG);
+        for (int number = 0; number < COUNT; number++) {
+            TestShards.put(engine, number).join();
+        }
+        return engine;
+    }
+
+    private void damage(Path directory, String name, FileDamage damage) throws IOException {
+        for (Path file : FileDamage.filesIn(directory)) {
+            if (String.valueOf(file.getFileName()).contains(name)) {
+                damage.apply(file, random);
+            }
+        }
+    }
+
+    /** Stores the reported shards again, verifies all, and returns the number of reports. */
+    private static int checkAndRepair(ShardEngine engine, Path directory) throws IOException {
+        Node node = new Node(engine, new HashSet<>());
+        var round =
+                new ReconcileRound(
+                        NODE,
+                        node,
+                        new MetadataInventory(node),
+                        node,
+                        InstantSource.system(),
+                        ReconcileLimits.of(Duration.ofDays(1)),
+                        _ -> {});
+        DamageCheck check = new DamageCheck(NODE, engine, node, directory, node);
+        engine.markPublished(engine.openedAt());
+        check.step(round::reportLost, _ -> {});
+        assertThat(check.isPending()).isFalse();
+        assertThat(directory.resolve(DamageCheck.MARKER)).doesNotExist();
+        for (int number = 0; number < COUNT; number++) {
+            if (node.reported.contains(TestShards.id(number))) {
+                TestShards.put(engine, number).join();
+            }
+            byte[] bytes = TestShards.bytes(number);
+            assertThat(TestShards.read(engine, number, 0, bytes.length)).isEqualTo(bytes);
+        }
+        return node.reported.size();
+    }
+
+    private record Node(ShardEngine engine, Set<ShardId> reported)
+            implements LocalShards, MetadataInventory.Source, ShardEventSink {
+        @Override
+        public ShardPage list(ShardRange range, int countMax) {
+            List<ShardPage.Entry> all = new ArrayList<>();
+            engine.forEach((id, stat) -> all.add(new ShardPage.Entry(id, stat)));
+            return new ShardPage(all, false);
+        }
+
+        @Override
+        public Optional<ShardStat> stat(ShardId shard) {
+            return engine.stat(shard);
+        }
+
+        @Override
+        public ShardStat verify(ShardId shard) {
+            return engine.verify(shard);
+        }
+
+        @Override
+        public int partitions() {
+            return 1;
+        }
+
+        @Override
+        public HeldShardsResponse held(int partition, @Nullable ChunkId from, int chunksMax) {
+            return new HeldShardsResponse(
+                    IntStream.range(0, COUNT)
+                            .mapToObj(TestShards::id)
+                            .sorted(ShardRange.ORDER)
+                            .map(id -> new HeldShard(id, ShardState.STORED, false, 0))
+                            .toList(),
+                    null);
+        }
+
+        @Override
+        public CompletableFuture<?> publish(ShardEvent event) {
+            return CompletableFuture.completedFuture(reported.add(event.shard()));
+        }
+
+        @Override
+        public CompletableFuture<?> publish(Heartbeat heartbeat) {
+            throw new UnsupportedOperationException();
+        }
+    }
+}
