@@ -317,7 +317,8 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xlint:all,-processing,-serial,-incubating,-classfile,-options</arg>
+            <!-- -path: a module without main sources has no target/classes, which a forked javac reports. -->
+            <arg>-Xlint:all,-processing,-serial,-incubating,-classfile,-options,-path</arg>
             <arg>-Werror</arg>
             <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.*sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>

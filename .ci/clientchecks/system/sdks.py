@@ -187,6 +187,8 @@ def hadoop_checks(maven, endpoint, tree, big, work):
     def contract():
         make_bucket(endpoint, "clients-hadoop")
         pom = os.path.join(HOME, ".ci", "hadoop", "pom.xml")
-        run(maven, "-B", "-ntp", "-f", pom, "test", env={"CYX_ENDPOINT": endpoint})
+        jdk = run(os.path.join(HOME, "cyxcloud"), "--jdk").strip()
+        environment = {"CYX_ENDPOINT": endpoint, "JAVA_HOME": jdk}
+        run(maven, "-B", "-ntp", "-f", pom, "test", env=environment)
 
     check("Hadoop's contract tests with S3A", contract)
