@@ -5,8 +5,10 @@ import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.tools.reconcile.BackupLead;
 import io.cyxcloud.tools.reconcile.LogReconciliation;
 import io.cyxcloud.tools.reconcile.LostChanges;
 import io.cyxcloud.tools.restore.NodeBackup;
@@ -15,6 +17,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +62,11 @@ public final class ReconcileCommand implements Callable<Integer> {
 
     @Option(names = "--force", description = "Rebuild even if no loss was detected.")
     private boolean force;
+
+    @Option(
+            names = "--accept-loss",
+            description = "Rebuild even if the backup has records that the log has lost.")
+    private boolean acceptsLoss;
 
     @Option(names = "--yes", description = "Skip the confirmation.")
     private boolean yes;
@@ -125,6 +133,9 @@ public final class ReconcileCommand implements Callable<Integer> {
         if (state.finding() != null) {
             progress("detected: " + state.finding());
         }
+        if (!acceptsLoss) {
+            requireLogCoversBackup(kafka, backup, state.generation());
+        }
         if (!yes
                 && !Terminal.confirm("S3 requests fail during the rebuild. Rebuild all metadata")) {
             throw new OperatorException("nothing was changed");
@@ -141,6 +152,23 @@ public final class ReconcileCommand implements Callable<Integer> {
         }
         reconciliation.awaitRebuild();
         return new Result(true, lostCount, lostCount == 0 ? null : file.toString());
+    }
+
+    private void requireLogCoversBackup(CyxConfig.Kafka kafka, NodeBackup backup, long generation) {
+        List<String> behind;
+        try {
+            behind = BackupLead.find(BrokerLink.access(kafka), backup, generation, this::progress);
+        } catch (IOException e) {
+            throw new OperatorException(
+                    "the backup may have the lost records, but cannot be read: %s. Provide the key file and start the nodes, or add --accept-loss"
+                            .formatted(e.getMessage()),
+                    e);
+        }
+        if (!behind.isEmpty()) {
+            throw new OperatorException(
+                    "the backup has records that %s lost, so nothing was changed. 'cyxcloud log recover' restores them, and loses the writes after the backup instead. --accept-loss discards them"
+                            .formatted(String.join(", ", behind)));
+        }
     }
 
     /** Saves the lost changes durably, because the rebuild deletes their events. */

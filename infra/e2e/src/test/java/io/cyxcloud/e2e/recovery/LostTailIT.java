@@ -242,6 +242,7 @@ class LostTailIT {
             putAll(objects, OTHER_BYTES);
             Map<Path, Long> before = files.sizes("cyx.object-commands");
             putAll(objects, OLD_BYTES);
+            run(0, "log", "checkpoint");
             Map<TopicPartition, RecordsToDelete> truncated = new HashMap<>();
             try (LogReader log = new LogReader(cluster.kafka(), Map.of())) {
                 log.beginningOffsets(log.partitions(Topics.OBJECT_COMMANDS.name()))
@@ -258,7 +259,9 @@ class LostTailIT {
         }
         awaitAlert();
 
-        assertThat(reconcile()).contains("continuing from checkpoints/");
+        assertThat(run(1, "log", "reconcile", "--yes"))
+                .contains("the backup has records that cyx.object-commands");
+        assertThat(reconcile("--accept-loss")).contains("continuing from checkpoints/");
         assertAllHave(OTHER_BYTES);
         run(0, "log", "checkpoint");
         // A replay completes all garbage collection that is due, which the cluster does in steps.
@@ -321,8 +324,19 @@ class LostTailIT {
                         "placement.unplacedRetention=40s");
     }
 
-    private String reconcile() {
-        String output = run(0, "log", "reconcile", "--yes", "--report", report.toString());
+    private String reconcile(String... options) {
+        String output =
+                run(
+                        0,
+                        Stream.concat(
+                                        Stream.of(
+                                                "log",
+                                                "reconcile",
+                                                "--yes",
+                                                "--report",
+                                                report.toString()),
+                                        Stream.of(options))
+                                .toArray(String[]::new));
         awaitHealthy();
         return output;
     }

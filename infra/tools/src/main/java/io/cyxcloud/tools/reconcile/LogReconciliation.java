@@ -263,7 +263,7 @@ public final class LogReconciliation implements AutoCloseable {
                 .toList();
     }
 
-    private static Collection<String> sources() {
+    static Collection<String> sources() {
         return Topics.ALL.stream().map(Topic::name).filter(Topics::hasReferencedOffsets).toList();
     }
 
