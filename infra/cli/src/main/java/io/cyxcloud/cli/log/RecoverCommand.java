@@ -77,14 +77,20 @@ public final class RecoverCommand implements Callable<Integer> {
                             + " Needed for each disk with a log replica that is not listed.")
     private List<String> lost = new ArrayList<>();
 
+    @Option(
+            names = "--damaged",
+            description =
+                    "Set aside the log replicas of servers that report damage which they cannot repair.")
+    private boolean isDamaged;
+
     @Mixin private RestoreOptions restore;
     @Mixin private BrokerOptions broker;
 
     @Override
     public Integer call() throws Exception {
         boolean isOfServers = directories.stream().anyMatch(DiskLabel::existsIn);
-        if (!lost.isEmpty() && !isOfServers) {
-            throw new OperatorException("--lost applies only to the disks of servers");
+        if ((!lost.isEmpty() || isDamaged) && !isOfServers) {
+            throw new OperatorException("--lost and --damaged apply only to the disks of servers");
         }
         if (directories.isEmpty() && nodes.isEmpty()) {
             recoverDevCluster();
@@ -130,9 +136,9 @@ public final class RecoverCommand implements Callable<Integer> {
                         .s3Port();
         ConfigLoader settings =
                 broker.settings().setIfAbsent("gateway.port", String.valueOf(s3Port));
-        MachineOptions options = new MachineOptions(settings, own, "", "", System.getenv());
+        MachineOptions options = new MachineOptions(settings, own, "", "", false, System.getenv());
         try (Machine machine = Machine.open(options, this::progress, this::progress)) {
-            Recovery recovery = new Recovery(disks, lost);
+            Recovery recovery = new Recovery(disks, lost, isDamaged);
             machine.checkRecovery(recovery);
             CyxConfig config = withKeyFile(machine.operatorConfig()).load();
             List<Path> shards = disks.stream().map(Disk::shards).toList();

@@ -88,9 +88,13 @@ public final class ServerCommand implements Callable<Integer> {
             names = "--resume",
             paramLabel = "NAME",
             description =
-                    "Of two disks or two machines, declare the named one (such as m1-d2 or m2) lost"
-                            + " for good, and resume service with the other.")
+                    "Declare disks or machines lost for good (such as m2, or m1-d1,m1-d2), and resume a log that has no majority without them.")
     private String resume = "";
+
+    @Option(
+            names = "--accept-loss",
+            description = "With --resume: lose any writes that only the lost log replicas had.")
+    private boolean acceptsLoss;
 
     @Mixin private ConfigOptions config = new ConfigOptions();
 
@@ -103,6 +107,7 @@ public final class ServerCommand implements Callable<Integer> {
                         directories,
                         join == null ? ServerEnvironment.joinToken(System.getenv()) : join,
                         resume,
+                        acceptsLoss,
                         System.getenv());
         ShutdownSignal stop = ShutdownSignal.install(false);
         try (Machine machine = Machine.open(options, ServerCommand::print, stop::fail)) {

@@ -3,7 +3,9 @@ package io.cyxcloud.e2e.log;
 import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.server.broker.recovery.ReplicaFiles;
 import io.cyxcloud.server.config.ConfigLoader;
+import io.cyxcloud.server.machine.core.DiskName;
 import io.cyxcloud.server.machine.core.MachineIdentity;
 import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.disk.DiskSet;
@@ -43,7 +45,7 @@ record LogMachine(DiskSet disks, RosterStore roster, LogReplicas log) implements
             var _ = disks.reserveMachineId(List.of());
         }
         if (resume) {
-            ForcedQuorum.plan(known, number, disks.healthy()).apply();
+            ForcedQuorum.plan(known, number, disks.healthy(), true).apply();
         }
         var run =
                 new RunDirectory(Files.createTempDirectory(tls.key().getParent(), "run" + number));
@@ -55,7 +57,22 @@ record LogMachine(DiskSet disks, RosterStore roster, LogReplicas log) implements
         return new LogMachine(
                 disks,
                 roster,
-                LogReplicas.start(new ConfigLoader().load(), tls, disks, roster, "127.0.0.1"));
+                LogReplicas.start(
+                        new ConfigLoader().load(),
+                        tls,
+                        disks,
+                        roster,
+                        "127.0.0.1",
+                        disk -> files(shared.get(), disk)));
+    }
+
+    private static ReplicaFiles files(Roster roster, DiskName disk) {
+        String root =
+                roster.machine(disk.machine())
+                        .flatMap(one -> one.disk(disk.disk()))
+                        .orElseThrow()
+                        .path();
+        return new ReplicaFiles(Path.of(root, "log", disk.toString()));
     }
 
     void awaitReady() {

@@ -27,8 +27,11 @@ import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.TestPorts;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +53,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.serialization.IntegerDeserializer;
 import org.apache.kafka.common.serialization.IntegerSerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -118,27 +122,45 @@ class LogReplicasIT {
         List<Disk> disks = requireNonNull(machines.get(2)).disks().healthy();
         stop(2);
         step("stopped");
-        assertThatThrownBy(() -> ForcedQuorum.plan(roster.get(), 2, disks.subList(0, 1)))
+        assertThatThrownBy(() -> ForcedQuorum.plan(roster.get(), 2, disks.subList(0, 1), false))
                 .hasMessageContaining("[m2-d3, m2-d4] may have acknowledged writes");
         for (Disk disk : disks) { // as after a power cut
             Files.deleteIfExists(disk.log().resolve(".kafka_cleanshutdown"));
         }
-        Path rolledBack = directory.resolve("e/log/m2-d4");
-        Files.writeString(rolledBack.resolve("stamp"), "0");
+        Files.writeString(directory.resolve("d/log/m2-d3/stamp"), "0");
+        Path nameless = directory.resolve("e/log/m2-d4");
+        Files.writeString(nameless.resolve("meta.properties"), "");
         start(2, false, "c", "d", "e");
         await().atMost(WAIT_MAX)
                 .ignoreExceptions()
-                .until(() -> new BrokerDirectory(rolledBack).nodeId().orElseThrow() == 200_041);
-        step("restarted without a replica that was rolled back");
-
-        // Its old id is dropped only after 30 s, but at once if the disk is removed.
-        requireNonNull(machines.get(2))
-                .roster()
-                .updateSelf(self -> self.withDisk(4, one -> one.withState(DiskState.RETIRED)));
+                .until(() -> new BrokerDirectory(nameless).nodeId().orElseThrow() == 200_041);
         awaitLog(
-                "a removed disk",
-                "2 of 2 replicas in sync on m2-d2, m2-d3; losing one replica loses nothing, but"
-                        + " stops writes");
+                "a rollback and a damaged identity", onThreeDisks.formatted("m2-d2, m2-d3, m2-d4"));
+
+        Path segment = directory.resolve("c/log/m2-d2/numbers-0/00000000000000000000.log");
+        try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.allocate(100), 0);
+        }
+        await().atMost(WAIT_MAX)
+                .until(() -> Files.readAllBytes(segment)[Records.MAGIC_OFFSET] != 0);
+        awaitLog("scrubbed", onThreeDisks.formatted("m2-d2, m2-d3, m2-d4"));
+
+        // The survivor must have every record for the comparison at the end.
+        writing = false;
+        assertThat(writer.join(WAIT_MAX)).isTrue();
+        stop(2);
+        for (int lost : List.of(3, 4)) {
+            roster.updateAndGet(all ->
+                    all.withMachine(
+                            2,
+                            one -> one.withDisk(lost, disk -> disk.withState(DiskState.RETIRED))));
+        }
+        start(2, true, "c");
+        writing = true;
+        writer = Thread.ofPlatform().daemon().start(this::write);
+        awaitLog(
+                "resumed after two of three were lost",
+                "1 of 1 replica in sync on m2-d2; no redundancy");
 
         writing = false;
         assertThat(writer.join(WAIT_MAX)).isTrue();

@@ -6,6 +6,7 @@ import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.raft.DynamicVoter;
@@ -31,6 +33,9 @@ public record BrokerDirectory(Path path) {
     private static final String FORMATTED = "meta.properties";
     private static final String FORMAT_STAGING = "format.part";
     private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
+    private static final String CHECKSUM = "crc32c";
+    private static final List<String> IDENTITY =
+            List.of("version", "cluster.id", "node.id", "directory.id");
 
     /** Returns the broker's id, or empty if the directory is missing or not formatted. */
     public OptionalInt nodeId() throws IOException {
@@ -47,20 +52,59 @@ public record BrokerDirectory(Path path) {
         return property("cluster.id");
     }
 
+    /** Returns whether {@code meta.properties} is damaged, or missing from a used directory. */
+    public boolean hasDamagedIdentity() throws IOException {
+        try {
+            return !isIntact(read(path.resolve(FORMATTED)));
+        } catch (NoSuchFileException e) {
+            return Files.exists(path.resolve("recovery-point-offset-checkpoint"));
+        }
+    }
+
+    public boolean isStoppedCleanly() {
+        return Files.exists(path.resolve(CLEAN_SHUTDOWN));
+    }
+
+    /** Releases the reserve if the disk is full, and throws if a broker still cannot start. */
+    public void requireSpace() throws IOException {
+        new BrokerReserve(path).requireSpace();
+    }
+
     private Optional<String> property(String key) throws IOException {
-        Properties properties = new Properties();
-        try (InputStream in = Files.newInputStream(path.resolve(FORMATTED))) {
-            properties.load(in);
+        try {
+            Properties properties = read(path.resolve(FORMATTED));
+            if (!isIntact(properties)) {
+                throw new IOException(path.resolve(FORMATTED) + " is damaged");
+            }
+            return Optional.of(properties.getProperty(key));
         } catch (NoSuchFileException e) {
             return Optional.empty();
+        }
+    }
+
+    /** Returns no properties if the file is malformed. */
+    private static Properties read(Path file) throws IOException {
+        Properties properties = new Properties();
+        try (InputStream in = Files.newInputStream(file)) {
+            properties.load(in);
         } catch (IllegalArgumentException e) {
-            throw new IOException(path.resolve(FORMATTED) + " is damaged", e);
+            properties.clear();
         }
-        String value = properties.getProperty(key, "");
-        if (value.isEmpty()) {
-            throw new IOException(path.resolve(FORMATTED) + " is damaged");
-        }
-        return Optional.of(value);
+        return properties;
+    }
+
+    /** Kafka's own tools write no checksum. Ours is the first line, so it outlasts a truncation. */
+    private static boolean isIntact(Properties properties) {
+        return properties.containsKey(CHECKSUM)
+                ? checksum(properties).equals(properties.get(CHECKSUM))
+                : properties.containsKey("cluster.id") && properties.containsKey("node.id");
+    }
+
+    private static String checksum(Properties properties) {
+        CRC32C crc = new CRC32C();
+        IDENTITY.forEach(key ->
+                crc.update((properties.getProperty(key) + "\n").getBytes(StandardCharsets.UTF_8)));
+        return Long.toString(crc.getValue());
     }
 
     /** Formats the only voter of a new log with a dynamic quorum. */
@@ -99,7 +143,7 @@ public record BrokerDirectory(Path path) {
         DataFormat.BROKER.require(path);
         DirectoryTree.delete(path.resolve(FORMAT_STAGING));
         boolean formatted = Files.exists(path.resolve(FORMATTED));
-        if (formatted && !Files.exists(path.resolve(CLEAN_SHUTDOWN))) {
+        if (formatted && !isStoppedCleanly()) {
             // A broker that was killed between a write and its sync left that batch in the page
             // cache. Recovery would serve it, and acknowledge its retry, without a sync.
             DurableFiles.syncTree(path);
@@ -147,7 +191,11 @@ public record BrokerDirectory(Path path) {
                 DurableFiles.move(file, path.resolve(file.getFileName()));
             }
         }
-        DurableFiles.move(staging.resolve(FORMATTED), path.resolve(FORMATTED));
+        Path identity = staging.resolve(FORMATTED);
+        DurableFiles.replace(
+                path.resolve(FORMATTED),
+                CHECKSUM + "=" + checksum(read(identity)) + "\n" + Files.readString(identity));
+        Files.delete(identity);
         Files.delete(staging);
         LOG.info("formatted {} as cluster {}", path, formatter.clusterId());
     }

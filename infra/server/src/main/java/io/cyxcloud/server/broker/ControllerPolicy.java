@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A new topic is placed on the voters. The replication factors of Kafka's own topics and of
  *       Kafka Streams are fixed at startup, and cannot follow a cluster that grows or shrinks.
- *   <li>A broker that returns with its directory has shut down cleanly. Kafka assumes otherwise
- *       that it has lost records and may not lead, but ours sync every batch. After a power cut
- *       that also destroys one disk, some partitions would wait for that disk for ever. A directory
- *       that was rolled back does not get this far (D277).
+ *   <li>A broker that returns with its directory keeps its right to lead. It starts only after it
+ *       has compared its files with the other replicas and fetched what it had lost (D420). Kafka
+ *       would rely on a marker of a clean stop, which proves nothing about a disk, and otherwise
+ *       wait for the last leader, which may be damaged or gone.
  * </ul>
  */
 final class ControllerPolicy implements InvocationHandler {

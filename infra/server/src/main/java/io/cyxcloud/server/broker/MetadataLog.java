@@ -3,18 +3,28 @@ package io.cyxcloud.server.broker;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import kafka.raft.KafkaMetadataLog;
 import kafka.server.KafkaRaftServer;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.record.ControlRecordUtils;
 import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.SimpleRecord;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.MetadataRecordSerde;
+import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.raft.ElectionState;
 import org.apache.kafka.raft.FileQuorumStateStore;
 import org.apache.kafka.raft.KafkaRaftClient;
@@ -22,6 +32,7 @@ import org.apache.kafka.raft.MetadataLogConfig;
 import org.apache.kafka.raft.VoterSet;
 import org.apache.kafka.raft.internals.KRaftControlRecordStateMachine;
 import org.apache.kafka.raft.internals.KafkaRaftMetrics;
+import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.util.KafkaScheduler;
 
 /**
@@ -102,6 +113,55 @@ public final class MetadataLog implements AutoCloseable {
                                         ControlRecordUtils.KRAFT_VOTERS_CURRENT_VERSION)),
                         epoch);
         log.flush(true);
+    }
+
+    /**
+     * Makes this replica the leader and only replica of its partitions, even where it was not in
+     * sync. {@link #becomeOnlyVoter} must follow, with a later epoch.
+     */
+    public void takePartitions(MetadataImage image, int epoch) {
+        for (TopicImage topic : image.topics().topicsById().values()) {
+            topic.partitions()
+                    .forEach((index, partition) -> {
+                        if (Replicas.contains(partition.replicas, id)) {
+                            append(
+                                    new PartitionChangeRecord()
+                                            .setTopicId(topic.id())
+                                            .setPartitionId(index)
+                                            .setLeader(id)
+                                            .setIsr(List.of(id))
+                                            .setReplicas(List.of(id))
+                                            .setDirectories(List.of(partition.directory(id)))
+                                            .setAddingReplicas(List.of())
+                                            .setRemovingReplicas(List.of())
+                                            .setEligibleLeaderReplicas(List.of())
+                                            .setLastKnownElr(List.of()),
+                                    epoch);
+                        }
+                    });
+        }
+    }
+
+    private void append(PartitionChangeRecord change, int epoch) {
+        byte[] value = encode(change, change.highestSupportedVersion());
+        var _ =
+                log.appendAsLeader(
+                        MemoryRecords.withRecords(
+                                endOffset(),
+                                Compression.NONE,
+                                epoch,
+                                new SimpleRecord(System.currentTimeMillis(), value)),
+                        epoch);
+    }
+
+    /** Returns a metadata record as the controller's log stores it. */
+    public static byte[] encode(ApiMessage record, short version) {
+        var message = new ApiMessageAndVersion(record, version);
+        var sizes = new ObjectSerializationCache();
+        byte[] value = new byte[MetadataRecordSerde.INSTANCE.recordSize(message, sizes)];
+        MetadataRecordSerde.INSTANCE.write(
+                message, sizes, new ByteBufferAccessor(ByteBuffer.wrap(value)));
+        return value;
     }
 
     private VoterSet voterSet() {

@@ -63,6 +63,11 @@ public final class TopicDefinition {
         };
     }
 
+    /** Returns whether a topic's records are soon repeated or obsolete, given its full name. */
+    public static boolean isTransient(String name) {
+        return TRANSIENT.stream().anyMatch(topic -> topic.name().equals(name));
+    }
+
     /** Returns whether Kafka deletes the topic's oldest records when it exceeds a size. */
     public static boolean expiresBySize(Topic<?> topic) {
         return topic.retention() == Topic.TopicRetention.DAYS || topic.equals(Topics.QUARANTINE);

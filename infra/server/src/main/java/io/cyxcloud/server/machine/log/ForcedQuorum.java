@@ -2,6 +2,7 @@ package io.cyxcloud.server.machine.log;
 
 import io.cyxcloud.server.broker.BrokerDirectory;
 import io.cyxcloud.server.broker.MetadataLog;
+import io.cyxcloud.server.broker.recovery.ReplicaFiles;
 import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.machine.core.DiskName;
 import io.cyxcloud.server.machine.core.DiskState;
@@ -39,20 +40,23 @@ public final class ForcedQuorum {
     private final @Nullable Disk chosen;
 
     private final int epoch;
+    private final boolean takesPartitions;
 
-    private ForcedQuorum(@Nullable Disk chosen, int epoch) {
+    private ForcedQuorum(@Nullable Disk chosen, int epoch, boolean takesPartitions) {
         this.chosen = chosen;
         this.epoch = epoch;
+        this.takesPartitions = takesPartitions;
     }
 
     /**
      * Checks that this machine can continue the log, without changing the quorum.
      *
      * @param roster with the lost machines removed and the lost disks retired
-     * @throws OperatorException if the survivors may lack an acknowledged record
+     * @throws OperatorException if the survivors may lack an acknowledged record, unless that is
+     *     accepted
      */
-    public static ForcedQuorum plan(Roster roster, int machine, List<Disk> disks)
-            throws IOException {
+    public static ForcedQuorum plan(
+            Roster roster, int machine, List<Disk> disks, boolean acceptsLoss) throws IOException {
         List<Survivor> survivors = read(roster, disks);
         Comparator<Survivor> byProgress =
                 Comparator.comparingInt(Survivor::lastEpoch).thenComparingLong(Survivor::endOffset);
@@ -83,18 +87,19 @@ public final class ForcedQuorum {
                         .filter(id -> !present.contains(id) && !elsewhere.contains(id))
                         .toList();
         if (2 * lost.size() < voters.size()) {
-            return new ForcedQuorum(null, 0);
+            return new ForcedQuorum(null, 0, false);
         }
         if (!elsewhere.isEmpty()) {
             throw refuse("the log also has replicas on " + names(elsewhere));
         }
-        if (lost.size() >= LogLayout.minInSync(voters)) {
+        boolean mayLose = lost.size() >= LogLayout.minInSync(voters);
+        if (mayLose && !acceptsLoss) {
             throw refuse(
-                    "the log replicas on %s may have acknowledged writes that this machine lacks"
+                    "the log replicas on %s may have acknowledged writes that this machine lacks (--accept-loss gives them up)"
                             .formatted(names(lost)));
         }
         int highestEpoch = survivors.stream().mapToInt(Survivor::highestEpoch).max().orElseThrow();
-        return new ForcedQuorum(best.disk(), highestEpoch + 1);
+        return new ForcedQuorum(best.disk(), highestEpoch + 1, mayLose);
     }
 
     /** Returns the disks that vote, according to any replica on this machine. */
@@ -109,7 +114,10 @@ public final class ForcedQuorum {
     public void apply() throws IOException {
         if (chosen != null) {
             try (MetadataLog log = new MetadataLog(new BrokerDirectory(chosen.log()))) {
-                log.becomeOnlyVoter(epoch);
+                if (takesPartitions) {
+                    log.takePartitions(new ReplicaFiles(chosen.log()).metadata().image(), epoch);
+                }
+                log.becomeOnlyVoter(epoch + 1);
             }
             LOG.warn("the log continues with {} as its only voter", chosen);
         }
@@ -119,7 +127,7 @@ public final class ForcedQuorum {
         List<Survivor> survivors = new ArrayList<>();
         for (Disk disk : disks) {
             BrokerDirectory directory = new BrokerDirectory(disk.log());
-            int id = directory.nodeId().orElse(-1);
+            int id = directory.hasDamagedIdentity() ? -1 : directory.nodeId().orElse(-1);
             if (id >= 0
                     && ForeignReplicas.hasCurrent(disk, roster)
                     && LogLayout.state(roster, id) != DiskState.RETIRED

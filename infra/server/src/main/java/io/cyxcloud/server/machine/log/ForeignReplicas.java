@@ -47,6 +47,13 @@ public final class ForeignReplicas {
     /** Renames a disk's replica if it belongs to another log. */
     static void setAside(Disk disk, Roster roster) throws IOException {
         if (isForeign(disk, roster)) {
+            keep(disk);
+        }
+    }
+
+    /** Renames a disk's replica, if it has one, so that it is neither started nor deleted. */
+    static void keep(Disk disk) throws IOException {
+        if (Files.exists(disk.log())) {
             int number = 1;
             while (Files.exists(aside(disk, number))) {
                 number++;
@@ -63,7 +70,11 @@ public final class ForeignReplicas {
     }
 
     private static boolean isForeign(Disk disk, Roster roster) throws IOException {
-        return new BrokerDirectory(disk.log())
+        BrokerDirectory directory = new BrokerDirectory(disk.log());
+        if (directory.hasDamagedIdentity()) {
+            return roster.log().number() > 1; // it may be from any log that the cluster has had
+        }
+        return directory
                 .clusterId()
                 .filter(id -> !id.equals(roster.log().kafkaClusterId()))
                 .isPresent();

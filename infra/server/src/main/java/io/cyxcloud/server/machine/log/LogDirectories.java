@@ -45,13 +45,10 @@ final class LogDirectories {
         recordLog(disk, roster);
     }
 
-    /** Replaces a log of which this machine has no replica left with an empty one. */
+    /** Replaces the log with an empty one, and sets aside what is left of it. */
     static void createEmpty(DiskSet disks, RosterStore roster) throws IOException {
         for (Disk disk : disks.healthy()) {
-            if (ForeignReplicas.hasCurrent(disk, roster.current())) {
-                throw new OperatorException(disk.log() + " still has a replica of the log");
-            }
-            ForeignReplicas.setAside(disk, roster.current());
+            ForeignReplicas.keep(disk);
         }
         Disk first = disks.healthy().getFirst();
         roster.updateSelf(self -> {

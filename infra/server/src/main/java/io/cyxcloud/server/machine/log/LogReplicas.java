@@ -4,8 +4,10 @@ import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.server.broker.ReplicaServer;
 import io.cyxcloud.server.broker.ReplicaSetting;
 import io.cyxcloud.server.broker.ReplicaSetting.Address;
+import io.cyxcloud.server.broker.recovery.ReplicaSource;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.machine.core.CurrentLog;
+import io.cyxcloud.server.machine.core.DiskName;
 import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.PortBlock;
 import io.cyxcloud.server.machine.core.Roster;
@@ -26,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
@@ -57,6 +60,7 @@ public final class LogReplicas implements AutoCloseable {
     private final DiskSet disks;
     private final RosterStore roster;
     private final String bindAddress;
+    private final Function<DiskName, ReplicaSource> sources;
     private final LocalReplicas replicas = new LocalReplicas(this::newReplica);
     private final LogStateReader states = new LogStateReader();
     private final LogReconciler reconciler = new LogReconciler(this::newAdmin);
@@ -71,12 +75,18 @@ public final class LogReplicas implements AutoCloseable {
     private long stampedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
 
     private LogReplicas(
-            CyxConfig config, TlsFiles tls, DiskSet disks, RosterStore roster, String bindAddress) {
+            CyxConfig config,
+            TlsFiles tls,
+            DiskSet disks,
+            RosterStore roster,
+            String bindAddress,
+            Function<DiskName, ReplicaSource> sources) {
         this.config = config;
         this.tls = tls;
         this.disks = disks;
         this.roster = roster;
         this.bindAddress = bindAddress;
+        this.sources = sources;
         this.stamps = new LogStamps(disks, roster);
     }
 
@@ -87,16 +97,22 @@ public final class LogReplicas implements AutoCloseable {
      * @param tls a certificate with the broker role
      * @param disks already activated
      * @param bindAddress the IP address to listen on; empty for all
+     * @param sources gives access to the replica on any disk of the cluster
      * @throws io.cyxcloud.server.error.OperatorException if the only machine has no replica left
      */
     public static LogReplicas start(
-            CyxConfig config, TlsFiles tls, DiskSet disks, RosterStore roster, String bindAddress)
+            CyxConfig config,
+            TlsFiles tls,
+            DiskSet disks,
+            RosterStore roster,
+            String bindAddress,
+            Function<DiskName, ReplicaSource> sources)
             throws IOException {
         if (roster.current().log().equals(CurrentLog.NONE) && roster.identity().number() == 1) {
             LogDirectories.createFirst(disks, roster);
         }
         LogDirectories.requireReplica(disks, roster);
-        LogReplicas log = new LogReplicas(config, tls, disks, roster, bindAddress);
+        LogReplicas log = new LogReplicas(config, tls, disks, roster, bindAddress, sources);
         roster.listen(_ -> log.changes.release());
         disks.listen(log.new DiskEvents());
         log.thread.start();
@@ -106,8 +122,6 @@ public final class LogReplicas implements AutoCloseable {
     /**
      * Formats an empty log with a new id, into which a backup can be restored. Call it before
      * {@link #start}.
-     *
-     * @throws io.cyxcloud.server.error.OperatorException if a disk still has a replica
      */
     public static void createEmpty(DiskSet disks, RosterStore roster) throws IOException {
         LogDirectories.createEmpty(disks, roster);
@@ -135,15 +149,14 @@ public final class LogReplicas implements AutoCloseable {
         }
         Optional<LogState> log = latest;
         if (log.isEmpty()) {
-            List<MachineEntry> machines = roster.current().members();
-            int diskCount = machines.stream().mapToInt(one -> one.memberDisks().size()).sum();
             return Optional.of(
-                    machines.size() == 2 || diskCount == 2
-                            ? "the log needs both of its disks or machines (if one is lost for good, restart with --resume and its name)"
-                            : "the log is waiting for a majority of its replicas to start");
+                    problems().stream()
+                            .findFirst()
+                            .orElse("the log is waiting for a majority of its replicas to start"));
         }
         if (all.stream().noneMatch(Replica::isServing)) {
-            return Optional.of("the log replicas are starting");
+            return Optional.of(
+                    problems().stream().findFirst().orElse("the log replicas are starting"));
         }
         int voterCount = log.get().voters().size();
         return log.get().topics().isEmpty() && voterCount < quota
@@ -164,6 +177,11 @@ public final class LogReplicas implements AutoCloseable {
             }
         }
         deleteDirectory(disk);
+    }
+
+    /** Describes the local replicas that are damaged, or wait for others. Does not block. */
+    public List<String> problems() {
+        return replicas.all().stream().flatMap(one -> one.problem().stream()).toList();
     }
 
     /** Stops the replicas cleanly. It waits about 30 s at most for a disk that hangs. */
@@ -318,7 +336,8 @@ public final class LogReplicas implements AutoCloseable {
                         LogAddresses.controllers(roster.current()),
                         tls,
                         config.broker().segmentSize());
-        return new Replica(disk, slot, setting, this::newAdmin, roster::current, changes::release);
+        return new Replica(
+                disk, slot, setting, this::newAdmin, roster::current, sources, changes::release);
     }
 
     private void deleteDirectory(Disk disk) throws IOException {

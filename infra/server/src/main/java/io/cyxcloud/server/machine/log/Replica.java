@@ -3,6 +3,8 @@ package io.cyxcloud.server.machine.log;
 import io.cyxcloud.server.broker.BrokerDirectory;
 import io.cyxcloud.server.broker.ReplicaServer;
 import io.cyxcloud.server.broker.ReplicaSetting;
+import io.cyxcloud.server.broker.recovery.ReplicaSource;
+import io.cyxcloud.server.machine.core.DiskName;
 import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.log.core.BrokerIds;
@@ -15,13 +17,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One run of a log replica: formats its directory if needed, starts it and stops it. All of that
+ * One run of a log replica: formats or repairs its directory, starts it and stops it. All of that
  * happens on its own threads, so a disk that hangs blocks no caller. Thread-safe.
  */
 final class Replica implements ReplicaServer.Owner {
@@ -42,6 +45,7 @@ final class Replica implements ReplicaServer.Owner {
     private final Supplier<Roster> roster;
     private final Runnable onChange;
     private final Thread starter;
+    private final ReplicaCheck check;
     private final CountDownLatch stopRequested = new CountDownLatch(1);
     private final CountDownLatch brokerStopped = new CountDownLatch(1);
     private final CountDownLatch controllerMayStop = new CountDownLatch(1);
@@ -58,6 +62,7 @@ final class Replica implements ReplicaServer.Owner {
             ReplicaSetting setting,
             Supplier<LogAdmin> admins,
             Supplier<Roster> roster,
+            Function<DiskName, ReplicaSource> sources,
             Runnable onChange) {
         this.disk = disk;
         this.slot = slot;
@@ -65,6 +70,7 @@ final class Replica implements ReplicaServer.Owner {
         this.admins = admins;
         this.roster = roster;
         this.onChange = onChange;
+        this.check = new ReplicaCheck(disk, roster, sources, stopRequested);
         this.starter = thread("start").unstarted(this::run);
     }
 
@@ -120,6 +126,11 @@ final class Replica implements ReplicaServer.Owner {
 
     boolean holdsPorts() {
         return !portsFree;
+    }
+
+    /** Describes damage that is not repaired yet, or the replicas that its start waits for. */
+    Optional<String> problem() {
+        return check.problem();
     }
 
     /** Returns why the replica has stopped by itself. */
@@ -181,13 +192,9 @@ final class Replica implements ReplicaServer.Owner {
         try {
             ForeignReplicas.setAside(disk, roster.get());
             BrokerDirectory directory = new BrokerDirectory(disk.log());
-            if (directory.nodeId().isEmpty()) {
+            if (!directory.hasDamagedIdentity() && directory.nodeId().isEmpty()) {
                 join(directory, false);
-            } else if (LogStamps.read(disk) < recordedStamp()) {
-                LOG.error(
-                        "the log replica on {} was rolled back and is not used. It is copied again"
-                                + " once the other replicas serve the log",
-                        disk);
+            } else if (!check.repair()) {
                 join(directory, true);
             }
             if (!isStopping()) {
@@ -198,6 +205,7 @@ final class Replica implements ReplicaServer.Owner {
                 started = true;
                 LOG.info("the log replica on {} is running as broker {}", disk, opened.id());
                 onChange.run();
+                var _ = thread("scrub").start(() -> check.scrub(opened).ifPresent(this::failed));
             }
         } catch (Exception | Error e) { // Kafka's Scala code also throws checked exceptions
             LOG.debug("the log replica on {} did not start", disk, e);

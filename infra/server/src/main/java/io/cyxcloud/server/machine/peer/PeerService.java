@@ -1,7 +1,9 @@
 package io.cyxcloud.server.machine.peer;
 
+import io.cyxcloud.server.broker.recovery.ReplicaSource;
 import io.cyxcloud.server.config.ServerConfig;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.DiskName;
 import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.MachineIdentity;
 import io.cyxcloud.server.machine.core.MachineState;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,7 +71,11 @@ public final class PeerService implements AutoCloseable {
                                 : new InetSocketAddress(OwnAddress.parse(config.address()), port),
                         sockets,
                         number -> isRemoved(roster.current(), number),
-                        new PeerRoutes(roster, local, agreement, clock).all(departures));
+                        Stream.concat(
+                                        new PeerRoutes(roster, local, agreement, clock)
+                                                .all(departures).stream(),
+                                        new PeerReplicas(local).routes().stream())
+                                .toList());
     }
 
     /**
@@ -134,6 +141,11 @@ public final class PeerService implements AutoCloseable {
         } catch (InterruptedException e) {
             throw interrupted();
         }
+    }
+
+    /** Returns access to the files of the log replica on any disk of the cluster. */
+    public ReplicaSource replica(DiskName disk) {
+        return new PeerReplicas(local).of(disk);
     }
 
     @Override

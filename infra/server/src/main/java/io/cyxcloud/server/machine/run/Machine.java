@@ -96,6 +96,8 @@ public final class Machine implements AutoCloseable {
         var _ = ServerEnvironment.rootCredentials(options.environment());
         if (!options.resume().isEmpty()) {
             var _ = new Resume(options.resume()); // it may have taken a directory as its value
+        } else if (options.acceptsLoss()) {
+            throw new OperatorException("--accept-loss needs --resume");
         }
         if (config.gateway().port() == 0) {
             throw new OperatorException("--port: expected 1 to 65535");
@@ -149,11 +151,11 @@ public final class Machine implements AutoCloseable {
     public void start() throws IOException, InterruptedException {
         Preload.start();
         if (!options.resume().isEmpty()) {
-            new Resume(options.resume()).apply(files, report);
+            new Resume(options.resume()).apply(files, options.acceptsLoss(), report);
         }
-        connectToPeers();
+        PeerService peers = connectToPeers();
         CyxConfig shared = plan.shared().load();
-        LogReplicas replicas = startLog(shared);
+        LogReplicas replicas = startLog(shared, peers);
         logReplicas = replicas;
         var _ = parts.<AutoCloseable>add(this::stopRoles);
         LocalRoles process = logUsers.add(new LocalRoles("server", shared, startup, onFailure));
@@ -207,12 +209,12 @@ public final class Machine implements AutoCloseable {
     public void startEmptyLog(Recovery recovery) throws IOException, InterruptedException {
         checkRecovery(recovery);
         var _ = files.roster().update(recovery::declare);
-        connectToPeers();
+        PeerService peers = connectToPeers();
         LogReplicas.createEmpty(files.disks(), files.roster());
         for (Disk disk : files.disks().healthy()) {
             StateDisk.discard(disk);
         }
-        startup.await(startLog(plan.shared().load())::pending);
+        startup.await(startLog(plan.shared().load(), peers)::pending);
     }
 
     public RunDirectory runDirectory() {
@@ -275,7 +277,8 @@ public final class Machine implements AutoCloseable {
                 new ArrayList<>(roster().diskFaults(self().number(), files.disks().problems()));
         LogReplicas replicas = logReplicas;
         if (replicas != null) {
-            replicas.pending().ifPresent(findings::add);
+            findings.addAll(replicas.problems());
+            replicas.pending().filter(one -> !findings.contains(one)).ifPresent(findings::add);
         }
         return findings;
     }
@@ -297,7 +300,7 @@ public final class Machine implements AutoCloseable {
         return lines;
     }
 
-    private void connectToPeers() throws IOException {
+    private PeerService connectToPeers() throws IOException {
         PeerService peers =
                 parts.add(
                         PeerService.start(
@@ -314,9 +317,10 @@ public final class Machine implements AutoCloseable {
         } catch (OperatorException e) {
             report.accept("Warning: the earlier root credentials stay valid: " + e.getMessage());
         }
+        return peers;
     }
 
-    private LogReplicas startLog(CyxConfig shared) throws IOException {
+    private LogReplicas startLog(CyxConfig shared, PeerService peers) throws IOException {
         return parts.add(
                 LogReplicas.start(
                         shared,
@@ -324,9 +328,8 @@ public final class Machine implements AutoCloseable {
                                 .certificate(new PeerIdentity(PeerRole.BROKER, self().name())),
                         files.disks(),
                         files.roster(),
-                        config.server().address().isEmpty()
-                                ? ""
-                                : MachineFiles.listenHost(config)));
+                        config.server().address().isEmpty() ? "" : MachineFiles.listenHost(config),
+                        peers::replica));
     }
 
     /** The roles' clients and stores must not carry anything from one log into another. */

@@ -9,7 +9,8 @@ import java.util.Map;
  * What the operator has given to {@code cyxcloud server}.
  *
  * @param joinToken a token, {@code @FILE}, or empty
- * @param resume the machine or disk to declare lost, or empty
+ * @param resume the machines and disks to declare lost, separated by commas, or empty
+ * @param acceptsLoss whether to resume even if they may have acknowledged writes alone
  * @param environment the process's environment variables
  */
 public record MachineOptions(
@@ -17,6 +18,7 @@ public record MachineOptions(
         List<Path> directories,
         String joinToken,
         String resume,
+        boolean acceptsLoss,
         Map<String, String> environment) {
     public MachineOptions {
         directories = List.copyOf(directories);

@@ -20,16 +20,19 @@ import java.util.List;
 public final class Recovery {
     private final List<Disk> listed;
     private final List<String> lost;
+    private final boolean isDamaged;
 
     /**
      * Describes the operator's request.
      *
      * @param listed the disks of any machines
      * @param lost the names of disks and machines
+     * @param isDamaged whether the listed disks' replicas may be set aside
      */
-    public Recovery(List<Disk> listed, List<String> lost) {
+    public Recovery(List<Disk> listed, List<String> lost, boolean isDamaged) {
         this.listed = List.copyOf(listed);
         this.lost = List.copyOf(lost);
+        this.isDamaged = isDamaged;
     }
 
     /**
@@ -49,9 +52,11 @@ public final class Recovery {
             roster = declare(roster, name);
         }
         for (Disk disk : listed) {
-            if (!isGone(roster, disk.name()) && ForeignReplicas.hasCurrent(disk, roster)) {
+            if (!isDamaged
+                    && !isGone(roster, disk.name())
+                    && ForeignReplicas.hasCurrent(disk, roster)) {
                 throw refuse(
-                        "%s is a replica of the log, and may have later writes than the backup. Start the server with all its disks. If the log cannot be saved, move this directory away"
+                        "%s is a replica of the log, and may have later writes than the backup. Start the server with all its disks. If the log cannot be saved, add --damaged"
                                 .formatted(disk.log()));
             }
         }

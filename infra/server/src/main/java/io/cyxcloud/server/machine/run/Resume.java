@@ -16,37 +16,48 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * Implements {@code server --resume NAME}: declares one of two disks or machines lost, and forces
- * the log's quorum to the survivor. Names are never reused, so the option acts once even if it
- * stays on the command line. Repeating it after a crash completes it.
+ * Implements {@code server --resume NAME}: declares disks or machines lost, and forces the log's
+ * quorum to the survivor. Names are never reused, so the option acts once even if it stays on the
+ * command line. Repeating it after a crash completes it.
  */
 final class Resume {
     private static final int CONNECT_TIMEOUT_MS = 3_000;
 
-    private final String name;
-    private final int machine;
-    private final Optional<DiskName> disk;
+    private record Loss(String name, int machine, Optional<DiskName> disk) {
+        boolean covers(DiskName other) {
+            return disk.map(other::equals).orElse(other.machine() == machine);
+        }
+    }
 
-    /** Throws {@link OperatorException} unless the name has the form of a machine's or disk's. */
+    private final String name;
+    private final List<Loss> losses;
+
+    /** Throws {@link OperatorException} unless given comma-separated machines and disks. */
     Resume(String name) {
         this.name = name;
-        this.disk = DiskName.parse(name);
-        this.machine =
-                disk.or(() -> DiskName.parse(name + "-d1"))
+        this.losses = Stream.of(name.split(",", -1)).map(this::parse).toList();
+    }
+
+    private Loss parse(String one) {
+        Optional<DiskName> disk = DiskName.parse(one);
+        DiskName any =
+                disk.or(() -> DiskName.parse(one + "-d1"))
                         .orElseThrow(() ->
-                                refuse("expected the lost machine or disk, such as m2 or m1-d2"))
-                        .machine();
+                                refuse("expected the lost machine or disk, such as m2 or m1-d2"));
+        return new Loss(one, any.machine(), disk);
     }
 
     /**
      * Must run before the log starts.
      *
-     * @throws OperatorException if another machine runs, or acknowledged writes could be lost;
-     *     nothing is changed then
+     * @throws OperatorException if another machine runs, or acknowledged writes could be lost
+     *     without consent; nothing is changed then
      */
-    void apply(MachineFiles files, Consumer<String> report) throws IOException {
+    void apply(MachineFiles files, boolean acceptsLoss, Consumer<String> report)
+            throws IOException {
         int self = files.roster().identity().number();
         Roster before = files.roster().current();
         List<Disk> disks = files.disks().healthy();
@@ -54,7 +65,7 @@ final class Resume {
             // After a crash between the two steps below, the lost replica still has its vote.
             if (othersMissing(before, self).isEmpty()
                     && ForcedQuorum.voters(before, disks).stream().anyMatch(this::covers)) {
-                ForcedQuorum.plan(before, self, disks).apply();
+                ForcedQuorum.plan(before, self, disks, acceptsLoss).apply();
             }
             report.accept("%s is already removed; --resume is no longer needed.".formatted(name));
             return;
@@ -66,7 +77,7 @@ final class Resume {
                                 .formatted(other.name(), other.address()));
             }
         }
-        ForcedQuorum quorum = ForcedQuorum.plan(declare(before, self), self, disks);
+        ForcedQuorum quorum = ForcedQuorum.plan(declare(before, self), self, disks, acceptsLoss);
         var _ = files.roster().update(roster -> declare(roster, self));
         quorum.apply();
         report.accept("Resuming without " + name + ", which is removed for good.");
@@ -74,29 +85,37 @@ final class Resume {
 
     /** Returns whether the roster already has the loss. */
     boolean isDeclared(Roster roster) {
-        return entry(roster).state() == MachineState.REMOVED
-                || diskEntry(roster).filter(one -> one.state() == DiskState.RETIRED).isPresent();
+        return losses.stream()
+                .allMatch(loss ->
+                        entry(roster, loss).state() == MachineState.REMOVED
+                                || diskEntry(roster, loss)
+                                        .filter(one -> one.state() == DiskState.RETIRED)
+                                        .isPresent());
     }
 
     /**
      * Returns the roster with the loss.
      *
-     * @throws OperatorException unless the named machine or disk is all that is missing
+     * @throws OperatorException unless the named machines and disks are all that is missing
      */
     Roster declare(Roster roster, int self) {
         MachineEntry own = roster.machine(self).orElseThrow();
-        if (disk.isPresent() && machine != self) {
-            throw refuse(
-                    "it is a disk of another machine. Name m%d if that is lost".formatted(machine));
+        for (Loss loss : losses) {
+            if (loss.disk().isPresent() && loss.machine() != self) {
+                throw refuse(
+                        "it is a disk of another machine. Name m%d if that is lost"
+                                .formatted(loss.machine()));
+            }
+            if (loss.machine() == self
+                    && diskEntry(roster, loss).map(one -> one.state().isWorking()).orElse(true)) {
+                throw refuse("it is working. Name the missing machine or disk");
+            }
         }
-        if (machine == self && diskEntry(roster).map(one -> one.state().isWorking()).orElse(true)) {
-            throw refuse("it is working. Name the missing machine or disk");
-        }
-        // Removal is final, and no scheme is certain to survive more than one loss.
+        // Removal is final, so the operator must know everything that is missing.
         List<String> others = othersMissing(roster, self);
         if (!others.isEmpty()) {
             throw refuse(
-                    "%s must not be missing too. Start without --resume, and bring them back or use 'cyxcloud machine remove --lost'"
+                    "%s must not be missing too. Bring them back, or name them as well if they are lost for good"
                             .formatted(others));
         }
         if (own.state() == MachineState.DRAINING
@@ -104,14 +123,17 @@ final class Resume {
             throw refuse(
                     "the survivor was being drained, so the log may have continued without it. Bring the other back, or use 'cyxcloud log recover'");
         }
-        return roster.withMachine(
-                machine,
-                one ->
-                        disk.isEmpty()
-                                ? one.withState(MachineState.REMOVED)
-                                : one.withDisk(
-                                        disk.get().disk(),
-                                        lost -> lost.withState(DiskState.RETIRED)));
+        Roster next = roster;
+        for (Loss loss : losses) {
+            MachineEntry machine = entry(next, loss);
+            next =
+                    next.withMachine(
+                            diskEntry(next, loss)
+                                    .map(lost ->
+                                            machine.withDisk(lost.withState(DiskState.RETIRED)))
+                                    .orElseGet(() -> machine.withState(MachineState.REMOVED)));
+        }
+        return next;
     }
 
     private List<String> othersMissing(Roster roster, int self) {
@@ -125,23 +147,25 @@ final class Resume {
                 missing.add(member.name());
             }
         }
-        missing.remove(name);
+        losses.forEach(loss -> missing.remove(loss.name()));
         return missing;
     }
 
-    private boolean covers(DiskName other) {
-        return disk.map(other::equals).orElse(other.machine() == machine);
+    private boolean covers(DiskName disk) {
+        return losses.stream().anyMatch(loss -> loss.covers(disk));
     }
 
-    private MachineEntry entry(Roster roster) {
-        return roster.machine(machine).orElseThrow(() -> refuse("the cluster has no such machine"));
+    private MachineEntry entry(Roster roster, Loss loss) {
+        return roster.machine(loss.machine())
+                .orElseThrow(() -> refuse("the cluster has no such machine"));
     }
 
-    private Optional<DiskEntry> diskEntry(Roster roster) {
-        return disk.map(one ->
-                entry(roster)
-                        .disk(one.disk())
-                        .orElseThrow(() -> refuse("the cluster has no such disk")));
+    private Optional<DiskEntry> diskEntry(Roster roster, Loss loss) {
+        return loss.disk()
+                .map(one ->
+                        entry(roster, loss)
+                                .disk(one.disk())
+                                .orElseThrow(() -> refuse("the cluster has no such disk")));
     }
 
     private OperatorException refuse(String reason) {

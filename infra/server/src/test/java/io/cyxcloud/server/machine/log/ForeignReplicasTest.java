@@ -1,7 +1,6 @@
 package io.cyxcloud.server.machine.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.machine.core.MachineEntry;
@@ -59,9 +58,8 @@ class ForeignReplicasTest {
 
     @Test
     void aReplicaOfAnUnknownLogIsKept() throws IOException {
-        Path damaged = Files.writeString(disk.log().resolve("meta.properties"), "");
-        assertThatThrownBy(() -> ForeignReplicas.discard(disk, RECOVERED))
-                .hasMessageContaining("damaged");
-        assertThat(damaged).exists();
+        Files.writeString(disk.log().resolve("meta.properties"), "");
+        ForeignReplicas.discard(disk, RECOVERED);
+        assertThat(disk.log().resolveSibling("m1-d1.set-aside-1/meta.properties")).exists();
     }
 }

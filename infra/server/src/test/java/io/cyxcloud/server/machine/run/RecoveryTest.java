@@ -70,6 +70,17 @@ class RecoveryTest {
     }
 
     @Test
+    void damagedReplicasAreSetAside() throws IOException {
+        try (MachineFiles files = TestFiles.open(home, "a", "b", "c")) {
+            files.roster().update(new Recovery(disks, List.of(), true)::declare);
+            LogReplicas.createEmpty(files.disks(), files.roster());
+        }
+        assertThat(disks.getFirst().log().resolveSibling("m1-d1.set-aside-1/meta.properties"))
+                .content()
+                .contains("cluster.id=old");
+    }
+
+    @Test
     void aDiskThatWasDeclaredLostIsLeftAsItIs() throws IOException {
         Files.delete(replica(disks.get(1)));
         try (MachineFiles files = TestFiles.open(home, "b", "c")) {
@@ -92,7 +103,7 @@ class RecoveryTest {
     }
 
     private static Recovery recovery(MachineFiles files, List<String> lost) {
-        return new Recovery(files.disks().healthy(), lost);
+        return new Recovery(files.disks().healthy(), lost, false);
     }
 
     private static void assertRefused(MachineFiles files, List<String> lost, String reason) {

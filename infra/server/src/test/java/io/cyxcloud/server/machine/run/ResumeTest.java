@@ -42,6 +42,23 @@ class ResumeTest {
     }
 
     @Test
+    void retiresSeveralDisks() {
+        Roster three =
+                Roster.of(
+                        new UUID(0, 0),
+                        machine(1, DiskState.FAILED, DiskState.FAILED, DiskState.ACTIVE));
+        assertThat(
+                        new Resume("m1-d1,m1-d2")
+                                .declare(three, 1)
+                                .machine(1)
+                                .orElseThrow()
+                                .memberDisks())
+                .extracting(DiskEntry::number)
+                .containsExactly(3);
+        assertRefused("m1-d1,m1-d3", three, "it is working");
+    }
+
+    @Test
     void refusesAnythingButTheOnlyLoss() {
         assertRefused("/mnt/d1", TWO, "expected the lost machine");
         assertRefused("m1", TWO, "it is working");

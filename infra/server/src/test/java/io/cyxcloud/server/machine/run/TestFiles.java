@@ -25,6 +25,7 @@ final class TestFiles {
                         Stream.of(disks).map(home::resolve).toList(),
                         "",
                         "",
+                        false,
                         Map.of("RUNTIME_DIRECTORY", home.resolve("run").toString()));
         return MachineFiles.open(options, settings.load());
     }

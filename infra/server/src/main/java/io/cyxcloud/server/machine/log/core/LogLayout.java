@@ -139,6 +139,11 @@ public final class LogLayout {
     /** Returns whether a broker should be replaced without waiting for it. */
     static boolean isUnwanted(LogState log, Roster roster, int id) {
         return state(roster, id) != DiskState.ACTIVE
+                || (!log.isLive(id)
+                        && log.brokers().keySet().stream()
+                                .filter(log::isLive)
+                                .map(BrokerIds::disk)
+                                .anyMatch(BrokerIds.disk(id)::equals))
                 || (log.downMs(id) >= BROKEN_AFTER_MS
                         && log.brokers().keySet().stream()
                                 .filter(log::isLive)

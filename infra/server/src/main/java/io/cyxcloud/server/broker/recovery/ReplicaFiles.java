@@ -1,0 +1,246 @@
+package io.cyxcloud.server.broker.recovery;
+
+import io.cyxcloud.server.broker.BrokerDirectory;
+import io.cyxcloud.server.broker.MetadataReplay;
+import io.cyxcloud.server.broker.recovery.core.PartitionCopy;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.TopicImage;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
+import org.apache.kafka.raft.ElectionState;
+
+/** Verifies and reads a log replica's directory, without changing it. Blocking and thread-safe. */
+public record ReplicaFiles(Path root) implements ReplicaSource {
+    static final String STARTS = "log-start-offset-checkpoint";
+    static final String SYNCED = "recovery-point-offset-checkpoint";
+    static final String COMMITTED = "replication-offset-checkpoint";
+    static final String TOPIC_ID = "partition.metadata";
+
+    /** In Base64, this and one more batch fit a message of the peer API. */
+    private static final int READ_BYTES_MAX = 2 << 20;
+
+    /** Two random ids differ in about 20 of their 22 characters. */
+    private static final int DAMAGED_CHARACTERS_MAX = 8;
+
+    @Override
+    public Summary summary() throws IOException {
+        BrokerDirectory directory = new BrokerDirectory(root);
+        boolean isKnown = !directory.hasDamagedIdentity();
+        Optional<ElectionState> election = controller().election();
+        return new Summary(
+                isKnown ? directory.clusterId().orElse("") : "",
+                isKnown ? directory.nodeId().orElse(UNKNOWN) : UNKNOWN,
+                election.map(ElectionState::epoch).orElse(UNKNOWN),
+                election.map(ElectionState::leaderIdOrSentinel).orElse(UNKNOWN),
+                scanner().open(LogPartition.CONTROLLER).readFrom(0).copy());
+    }
+
+    @Override
+    public List<PartitionCopy> describe(List<Suffix> suffixes) throws IOException {
+        Scanner scanner = scanner();
+        List<PartitionCopy> copies = new ArrayList<>();
+        for (Suffix suffix : suffixes) {
+            copies.add(
+                    hasOtherTopic(suffix.partition())
+                            ? new PartitionCopy(0, 0, 0, List.of())
+                            : scanner.open(suffix.partition()).readFrom(suffix.offset()).copy());
+        }
+        return copies;
+    }
+
+    @Override
+    public Batches read(LogPartition partition, PartitionCopy.Run run) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        AtomicLong visitedEnd = new AtomicLong();
+        PartitionCopy visited =
+                scanner()
+                        .open(partition)
+                        .read(
+                                run.first(),
+                                batch -> {
+                                    if (bytes.size() >= READ_BYTES_MAX
+                                            || visitedEnd.getAndSet(batch.nextOffset())
+                                                    >= run.end()) {
+                                        return false;
+                                    }
+                                    if (batch.lastOffset() < run.first()
+                                            || batch.lastOffset() >= run.end()) {
+                                        return true;
+                                    }
+                                    if (batch.partitionLeaderEpoch() != run.epoch()) {
+                                        return false;
+                                    }
+                                    ByteBuffer copy = ByteBuffer.allocate(batch.sizeInBytes());
+                                    batch.writeTo(copy);
+                                    bytes.writeBytes(copy.array());
+                                    return true;
+                                })
+                        .copy();
+        long next = Math.min(visited.end(), run.end());
+        if (next <= run.first() || !visited.covers(run.first(), next) || hasOtherTopic(partition)) {
+            throw new IOException("%s has changed at offset %d".formatted(partition, run.first()));
+        }
+        return new Batches(bytes.toByteArray(), next);
+    }
+
+    /** Returns whether no broker has loaded the directory yet. */
+    public boolean isUnused() {
+        return Files.notExists(root.resolve(SYNCED)) && controller().election().isEmpty();
+    }
+
+    /** Folds the controller's log, which must be intact. */
+    public MetadataReplay metadata() throws IOException {
+        return controller().replay(scanner().open(LogPartition.CONTROLLER));
+    }
+
+    /** Returns the partitions that are assigned to a broker. */
+    public static Map<LogPartition, PartitionRegistration> partitions(
+            MetadataImage image, int brokerId) {
+        Map<LogPartition, PartitionRegistration> partitions = new LinkedHashMap<>();
+        for (TopicImage topic : image.topics().topicsById().values()) {
+            boolean compacted =
+                    image.configs()
+                            .configMapForResource(
+                                    new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))
+                            .getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "")
+                            .contains(TopicConfig.CLEANUP_POLICY_COMPACT);
+            topic.partitions()
+                    .forEach((index, state) -> {
+                        if (Replicas.contains(state.replicas, brokerId)) {
+                            partitions.put(
+                                    new LogPartition(
+                                            topic.name(), index, topic.id().toString(), compacted),
+                                    state);
+                        }
+                    });
+        }
+        return partitions;
+    }
+
+    /**
+     * Reads the controller's files and these partitions, and describes their damage. While the
+     * broker runs, only a description that a later call repeats is certain.
+     *
+     * @param onRead receives the size in bytes of each partition that was read; it may block, and
+     *     returns false to end the search
+     */
+    public Set<String> findDamage(Collection<LogPartition> partitions, LongPredicate onRead)
+            throws IOException {
+        Set<String> damage = new TreeSet<>();
+        if (new BrokerDirectory(root).hasDamagedIdentity()) {
+            damage.add("meta.properties is damaged");
+        }
+        controller()
+                .damagedSnapshots()
+                .forEach(file -> damage.add(file.getFileName() + " is damaged"));
+        Scanner scanner = scanner();
+        for (LogPartition partition :
+                Stream.concat(Stream.of(LogPartition.CONTROLLER), partitions.stream()).toList()) {
+            try {
+                if (!hasOtherTopic(partition)) {
+                    PartitionScan scan = scanner.open(partition).readFrom(0);
+                    scan.damage().ifPresent(damage::add);
+                    if (!onRead.test(
+                            scan.segments().stream()
+                                    .mapToLong(PartitionScan.Segment::intactBytes)
+                                    .sum())) {
+                        break;
+                    }
+                }
+            } catch (IOException e) {
+                damage.add("%s cannot be read: %s".formatted(partition, e.getMessage()));
+            }
+        }
+        return damage;
+    }
+
+    ControllerFiles controller() {
+        return new ControllerFiles(directory(LogPartition.CONTROLLER));
+    }
+
+    Path directory(LogPartition partition) {
+        return root.resolve(partition.toString());
+    }
+
+    static String topicIdText(LogPartition partition) {
+        return "version: 0\ntopic_id: " + partition.topicId();
+    }
+
+    /** Returns whether the directory has the id of another topic, as opposed to a damaged id. */
+    boolean hasOtherTopic(LogPartition partition) throws IOException {
+        String stored =
+                Files.isDirectory(directory(partition))
+                        ? CheckpointTable.text(directory(partition).resolve(TOPIC_ID))
+                        : "";
+        String expected = topicIdText(partition);
+        return stored.matches("version: 0\ntopic_id: [\\w-]{22}")
+                && IntStream.range(0, expected.length())
+                                .filter(i -> stored.charAt(i) != expected.charAt(i))
+                                .count()
+                        > DAMAGED_CHARACTERS_MAX;
+    }
+
+    /** Returns a partition's key in the broker's checkpoints. */
+    static String row(LogPartition partition) {
+        return partition.topic() + " " + partition.index();
+    }
+
+    Scanner scanner() throws IOException {
+        return new Scanner();
+    }
+
+    /** Opens partitions with the broker's checkpoints as they were when it was created. */
+    final class Scanner {
+        private final Map<String, Long> starts;
+        private final Map<String, Long> synced;
+        private final Map<String, Long> committed;
+        private final boolean isClosed = new BrokerDirectory(root).isStoppedCleanly();
+
+        private Scanner() throws IOException {
+            starts = CheckpointTable.read(root.resolve(STARTS));
+            synced = CheckpointTable.read(root.resolve(SYNCED));
+            committed = CheckpointTable.read(root.resolve(COMMITTED));
+        }
+
+        PartitionScan open(LogPartition partition) throws IOException {
+            if (partition.equals(LogPartition.CONTROLLER)) {
+                // A broker that has had partitions has read them from this log.
+                return new PartitionScan(
+                        directory(partition),
+                        partition,
+                        controller().snapshotEnd(),
+                        synced.isEmpty() ? 0 : 1,
+                        isClosed);
+            }
+            String row = row(partition);
+            // A wrong digit in one checkpoint cannot raise the lower of two.
+            long durableEnd =
+                    Math.min(synced.getOrDefault(row, 0L), committed.getOrDefault(row, 0L));
+            return new PartitionScan(
+                    directory(partition),
+                    partition,
+                    starts.getOrDefault(row, 0L),
+                    durableEnd,
+                    isClosed);
+        }
+    }
+}

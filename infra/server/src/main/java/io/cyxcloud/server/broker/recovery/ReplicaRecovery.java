@@ -1,0 +1,339 @@
+package io.cyxcloud.server.broker.recovery;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.server.broker.MetadataReplay;
+import io.cyxcloud.server.broker.TopicDefinition;
+import io.cyxcloud.server.broker.recovery.ReplicaSource.Suffix;
+import io.cyxcloud.server.broker.recovery.ReplicaSource.Summary;
+import io.cyxcloud.server.broker.recovery.core.PartitionCopy;
+import io.cyxcloud.server.broker.recovery.core.RepairPlan;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a stopped replica complete, before Kafka may count its vote or elect it (D420).
+ *
+ * <p>A replica cannot see every loss in its own files, so it always compares them with a majority
+ * of the voters. If it knows that it has lost a tail, any one voter may have the only other copy,
+ * so it needs them all. The controller's log comes first, because it defines the voters and the
+ * partitions. One attempt per instance; blocking and not thread-safe.
+ */
+public final class ReplicaRecovery {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaRecovery.class);
+
+    /** Another replica that has responded. */
+    public record Peer(ReplicaSource files, Summary summary) {}
+
+    /** Decides whether enough replicas have responded. */
+    public interface Quorum {
+        /** Returns why a majority, or all, of these voters cannot be read now. */
+        Optional<String> missing(Set<Integer> voters, boolean needsAll);
+    }
+
+    /** The replica must not start. No record was discarded, and the attempt may be repeated. */
+    public static final class IncompleteException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        /** Why the replica is incomplete. */
+        public enum Kind {
+            /** A replica that has not responded may supply what is missing. */
+            PEER_MISSING,
+            /**
+             * No log reaches back to the replica's snapshot. The others may have later snapshots.
+             */
+            CONTROLLER_LOG_LOST,
+            /** Records of a topic are damaged on every replica. */
+            RECORDS_LOST
+        }
+
+        private final Kind kind;
+
+        IncompleteException(String message, Kind kind) {
+            super(message);
+            this.kind = kind;
+        }
+
+        public Kind kind() {
+            return kind;
+        }
+    }
+
+    private record Source(int id, ReplicaSource files, PartitionCopy copy) {}
+
+    private final ReplicaFiles files;
+    private final List<Peer> peers;
+    private final Quorum quorum;
+    private final Map<String, PartitionCopy> repaired = new HashMap<>();
+    private final List<String> damage = new ArrayList<>();
+    private Set<Integer> voters = Set.of();
+
+    public ReplicaRecovery(ReplicaFiles files, List<Peer> peers, Quorum quorum) {
+        this.files = files;
+        this.peers = List.copyOf(peers);
+        this.quorum = quorum;
+    }
+
+    /**
+     * Repairs the replica, whose {@code meta.properties} must be intact.
+     *
+     * @param isRolledBack whether all of its files may be older than what it has acknowledged
+     * @return descriptions of the losses that it had noticed, and that are now repaired
+     * @throws IncompleteException if the peers do not suffice
+     * @throws IOException if a disk or a peer fails meanwhile
+     */
+    public List<String> run(boolean isRolledBack) throws IOException {
+        Summary own = files.summary();
+        // The controller's log has the same topic id in every cluster.
+        List<Peer> controllers =
+                peers.stream()
+                        .filter(peer -> peer.summary().clusterId().equals(own.clusterId()))
+                        .toList();
+        repairControllerLog(controllers);
+        MetadataReplay metadata = files.metadata();
+        voters = metadata.voters();
+        require(false, "");
+        if (isRolledBack || hasLostVote(own, controllers)) {
+            require(true, isRolledBack ? "it was rolled back, and " : "its vote is damaged, and ");
+            int highest =
+                    Stream.concat(Stream.of(own), peers.stream().map(Peer::summary))
+                            .mapToInt(one -> Math.max(one.epoch(), one.log().lastEpoch()))
+                            .max()
+                            .orElseThrow();
+            files.controller().enterEpoch(highest + 1);
+        }
+        repairPartitions(ReplicaFiles.partitions(metadata.image(), own.id()));
+        repairCheckpoints();
+        return List.copyOf(damage);
+    }
+
+    private void repairControllerLog(List<Peer> controllers) throws IOException {
+        PartitionScan scan = files.scanner().open(LogPartition.CONTROLLER).readFrom(0);
+        // A replica that is behind every peer's log gets a snapshot from Kafka.
+        List<Source> sources =
+                controllers.stream()
+                        .map(peer ->
+                                new Source(peer.summary().id(), peer.files(), peer.summary().log()))
+                        .filter(peer ->
+                                scan.hasLostRecords()
+                                        || peer.copy()
+                                                .covers(
+                                                        Math.max(0, scan.copy().end() - 1),
+                                                        peer.copy().start()))
+                        .toList();
+        repair(scan, sources, _ -> true);
+        for (Path snapshot : files.controller().damagedSnapshots()) {
+            Files.delete(snapshot);
+        }
+    }
+
+    private static boolean hasLostVote(Summary own, List<Peer> controllers) {
+        if (own.epoch() == ReplicaSource.UNKNOWN) {
+            return own.log().end() > 0 || own.log().hasLostTail();
+        }
+        return own.leaderId() != ReplicaSource.UNKNOWN
+                && controllers.stream()
+                        .map(Peer::summary)
+                        .filter(peer ->
+                                peer.epoch() == own.epoch()
+                                        && peer.leaderId() != ReplicaSource.UNKNOWN)
+                        .anyMatch(peer -> peer.leaderId() != own.leaderId());
+    }
+
+    private void repairPartitions(Map<LogPartition, PartitionRegistration> partitions)
+            throws IOException {
+        ReplicaFiles.Scanner scanner = files.scanner();
+        List<PartitionScan> scans = new ArrayList<>();
+        for (LogPartition partition : partitions.keySet()) {
+            if (!files.hasOtherTopic(partition)) { // Kafka replaces a deleted topic's directory
+                scans.add(scanner.open(partition).readFrom(0));
+            }
+        }
+        List<List<Source>> tails =
+                describe(
+                        scans.stream()
+                                .map(scan -> new Suffix(scan.partition(), scan.copy().end() - 1))
+                                .toList());
+        for (int i = 0; i < scans.size(); i++) {
+            PartitionScan scan = scans.get(i);
+            PartitionRegistration state = requireNonNull(partitions.get(scan.partition()));
+            List<Source> sources = tails.get(i);
+            RepairPlan plan = plan(scan, sources);
+            if (scan.hasLostRecords() || plan.start() > wantedStart(scan, sources)) {
+                sources = describe(List.of(new Suffix(scan.partition(), 0))).getFirst();
+            }
+            repair(
+                    scan,
+                    sources,
+                    id -> Replicas.contains(state.isr, id) || Replicas.contains(state.elr, id));
+        }
+    }
+
+    /** Returns, for each suffix, the peers that have a part of that partition. */
+    private List<List<Source>> describe(List<Suffix> suffixes) throws IOException {
+        List<List<Source>> sources = new ArrayList<>();
+        suffixes.forEach(_ -> sources.add(new ArrayList<>()));
+        for (Peer peer : peers) {
+            List<PartitionCopy> copies = peer.files().describe(suffixes);
+            for (int i = 0; i < suffixes.size(); i++) {
+                if (copies.get(i).end() > 0) {
+                    sources.get(i)
+                            .add(new Source(peer.summary().id(), peer.files(), copies.get(i)));
+                }
+            }
+        }
+        return sources;
+    }
+
+    private void repair(PartitionScan scan, List<Source> unordered, IntPredicate isInSync)
+            throws IOException {
+        // A replica that was out of sync may have a later epoch whose records were never committed.
+        List<Source> sources =
+                unordered.stream()
+                        .sorted(
+                                Comparator.comparing((Source one) -> isInSync.test(one.id()))
+                                        .thenComparingInt(one -> one.copy().lastEpoch())
+                                        .thenComparingLong(one -> one.copy().end())
+                                        .reversed())
+                        .toList();
+        LogPartition partition = scan.partition();
+        RepairPlan plan = plan(scan, sources);
+        long neededStart =
+                Math.max(wantedStart(scan, sources), starts(scan, sources).max().orElse(0));
+        boolean isIncomplete = plan.hasLostTail() || plan.start() > neededStart;
+        if (isIncomplete || scan.copy().hasLostTail()) {
+            require(true, partition + " has lost records, and ");
+        }
+        if (isIncomplete && scan.contradictsEpochs()) { // no peer confirms the file of epochs
+            Files.delete(scan.directory().resolve(PartitionScan.EPOCHS));
+            repair(files.scanner().open(partition).readFrom(0), sources, isInSync);
+            return;
+        }
+        if (isIncomplete) {
+            plan = acceptLoss(scan, plan);
+        }
+        PartitionScan result = scan;
+        if (scan.hasLostRecords()
+                || plan.end() != scan.copy().end()
+                || !plan.keeps(0, plan.end())
+                || !scan.segments().stream().allMatch(PartitionScan.Segment::isIntact)) {
+            scan.damage().filter(_ -> scan.hasLostRecords()).ifPresent(damage::add);
+            LOG.debug("repairing {} from {} to {}", scan.directory(), scan.copy(), plan);
+            writeTopicId(partition);
+            new PartitionRepair(
+                            scan,
+                            plan,
+                            Stream.concat(Stream.of(files), sources.stream().map(Source::files))
+                                    .toList())
+                    .run();
+            result = files.scanner().open(partition).readFrom(0);
+            if (result.copy().end() != plan.end()
+                    || !result.copy().covers(plan.start(), plan.end())) {
+                throw new IOException(partition + " does not read back as it was repaired");
+            }
+        }
+        if (Files.isDirectory(scan.directory())) {
+            writeTopicId(partition);
+            PartitionRepair.rebuildDerivedFiles(result);
+        }
+        repaired.put(
+                ReplicaFiles.row(partition),
+                new PartitionCopy(plan.start(), plan.end(), 0, List.of()));
+    }
+
+    private static RepairPlan plan(PartitionScan scan, List<Source> sources) {
+        // Parts of copies that were compacted at different times could bring back a deleted key.
+        boolean prefersOwn = !scan.partition().compacted() || !scan.hasLostRecords();
+        return RepairPlan.of(
+                Stream.concat(Stream.of(scan.copy()), sources.stream().map(Source::copy)).toList(),
+                wantedStart(scan, sources),
+                prefersOwn);
+    }
+
+    /** The lower median: followers copy a leader's start, so one wrong value must not raise it. */
+    private static long wantedStart(PartitionScan scan, List<Source> sources) {
+        long[] all =
+                LongStream.concat(LongStream.of(scan.copy().start()), starts(scan, sources))
+                        .sorted()
+                        .toArray();
+        return all[(all.length - 1) / 2];
+    }
+
+    /** The controller's log must start at the replica's own snapshot, whatever the others have. */
+    private static LongStream starts(PartitionScan scan, List<Source> sources) {
+        return scan.partition().equals(LogPartition.CONTROLLER)
+                ? LongStream.empty()
+                : sources.stream().mapToLong(one -> one.copy().start());
+    }
+
+    /** Heartbeats and commands to nodes are repeated, so their log continues after the damage. */
+    private static RepairPlan acceptLoss(PartitionScan scan, RepairPlan plan)
+            throws IncompleteException {
+        long next = plan.hasLostTail() ? scan.copy().durableEnd() : plan.start();
+        String loss =
+                "no replica has an intact copy of offset %d of %s"
+                        .formatted(next - 1, scan.partition());
+        if (!TopicDefinition.isTransient(scan.partition().topic())) {
+            throw new IncompleteException(
+                    loss,
+                    scan.partition().equals(LogPartition.CONTROLLER)
+                            ? IncompleteException.Kind.CONTROLLER_LOG_LOST
+                            : IncompleteException.Kind.RECORDS_LOST);
+        }
+        LOG.warn("{}; the records up to it expire early", loss);
+        return plan.hasLostTail() ? new RepairPlan(next, next, List.of(), false) : plan;
+    }
+
+    private void writeTopicId(LogPartition partition) throws IOException {
+        Path file = files.directory(partition).resolve(ReplicaFiles.TOPIC_ID);
+        if (!CheckpointTable.text(file).equals(ReplicaFiles.topicIdText(partition))) {
+            DurableFiles.createParents(file);
+            DurableFiles.replace(file, ReplicaFiles.topicIdText(partition));
+        }
+    }
+
+    private void repairCheckpoints() throws IOException {
+        repaired.remove(ReplicaFiles.row(LogPartition.CONTROLLER));
+        for (String name :
+                List.of(ReplicaFiles.STARTS, ReplicaFiles.SYNCED, ReplicaFiles.COMMITTED)) {
+            Path file = files.root().resolve(name);
+            Map<String, Long> rows = new LinkedHashMap<>(CheckpointTable.read(file));
+            rows.keySet().retainAll(repaired.keySet());
+            repaired.forEach((row, log) -> {
+                if (name.equals(ReplicaFiles.STARTS)) {
+                    rows.compute(row, (_, _) -> log.start() > 0 ? log.start() : null);
+                } else if (rows.getOrDefault(row, 0L) > log.end()) {
+                    rows.remove(row);
+                }
+            });
+            CheckpointTable.write(file, rows);
+        }
+        // Nothing verifies this one, and without it the cleaner only repeats its work.
+        Files.deleteIfExists(files.root().resolve("cleaner-offset-checkpoint"));
+    }
+
+    private void require(boolean needsAll, String context) throws IncompleteException {
+        Optional<String> missing = quorum.missing(voters, needsAll);
+        if (missing.isPresent()) {
+            throw new IncompleteException(
+                    context + missing.get(), IncompleteException.Kind.PEER_MISSING);
+        }
+    }
+}

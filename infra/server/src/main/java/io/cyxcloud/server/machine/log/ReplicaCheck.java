@@ -1,0 +1,194 @@
+package io.cyxcloud.server.machine.log;
+
+import io.cyxcloud.server.broker.BrokerDirectory;
+import io.cyxcloud.server.broker.ReplicaServer;
+import io.cyxcloud.server.broker.recovery.ReplicaFiles;
+import io.cyxcloud.server.broker.recovery.ReplicaRecovery;
+import io.cyxcloud.server.broker.recovery.ReplicaRecovery.IncompleteException;
+import io.cyxcloud.server.broker.recovery.ReplicaSource;
+import io.cyxcloud.server.machine.core.DiskName;
+import io.cyxcloud.server.machine.core.Roster;
+import io.cyxcloud.server.machine.disk.Disk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.apache.kafka.metadata.BrokerRegistration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one replica's files intact: repairs them before its broker starts, and scrubs them while it
+ * runs (D420, D421). One thread at a time does that, and any may read {@link #problem}.
+ */
+final class ReplicaCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaCheck.class);
+    private static final long RETRY_MS = 500;
+
+    /** An attempt that gets this far reads the whole log, and only an operator can help. */
+    private static final long RETRY_AFTER_LOSS_MS = 15_000;
+
+    private static final long SCRUB_PAUSE_MS = 30_000;
+
+    /** A log of the default maximum size, 4 GiB, takes 18 minutes. */
+    private static final long SCRUB_BYTES_PER_MS = 4_000;
+
+    /** A write, a truncation or a deletion that looked like damage has finished after this time. */
+    private static final long CONFIRM_PAUSE_MS = 3_000;
+
+    private final Disk disk;
+    private final ReplicaFiles files;
+    private final Supplier<Roster> roster;
+    private final Function<DiskName, ReplicaSource> sources;
+    private final CountDownLatch stopRequested;
+    private volatile Optional<String> problem = Optional.empty();
+
+    ReplicaCheck(
+            Disk disk,
+            Supplier<Roster> roster,
+            Function<DiskName, ReplicaSource> sources,
+            CountDownLatch stopRequested) {
+        this.disk = disk;
+        this.files = new ReplicaFiles(disk.log());
+        this.roster = roster;
+        this.sources = sources;
+        this.stopRequested = stopRequested;
+    }
+
+    /** Describes damage that is not repaired yet, or the replicas that the start waits for. */
+    Optional<String> problem() {
+        return problem;
+    }
+
+    /**
+     * Repairs the replica, for as long as that needs others or until it is stopped.
+     *
+     * @return false if it cannot vote again under its id, and must be copied anew
+     */
+    boolean repair() throws IOException {
+        BrokerDirectory directory = new BrokerDirectory(disk.log());
+        if (directory.hasDamagedIdentity()) {
+            return mustRejoin("meta.properties is damaged");
+        }
+        directory.requireSpace();
+        while (true) {
+            long recorded = LogStamps.recorded(roster.get(), disk);
+            boolean isRolledBack = LogStamps.read(disk) < recorded;
+            var others = new OtherReplicas(disk.name(), files.isUnused(), roster.get(), sources);
+            try {
+                List<String> damage =
+                        new ReplicaRecovery(files, others.peers(), others).run(isRolledBack);
+                if (isRolledBack) {
+                    LogStamps.write(disk, recorded);
+                }
+                if (!damage.isEmpty()) {
+                    LOG.warn("repaired the log replica on {}: {}", disk, summarize(damage));
+                }
+                problem = Optional.empty();
+                return true;
+            } catch (IncompleteException e) {
+                if (e.kind() == IncompleteException.Kind.CONTROLLER_LOG_LOST) {
+                    return mustRejoin(String.valueOf(e.getMessage()));
+                }
+                boolean isLost = e.kind() == IncompleteException.Kind.RECORDS_LOST;
+                report("cannot start: " + e.getMessage() + (isLost ? ". " + recoveryAdvice() : ""));
+                if (!pause(isLost ? RETRY_AFTER_LOSS_MS : RETRY_MS)) {
+                    return true;
+                }
+            }
+        }
+    }
+
+    /**
+     * Scrubs until the replica stops, or has damage that a restart should repair.
+     *
+     * @return that damage
+     */
+    Optional<String> scrub(ReplicaServer server) {
+        problem = Optional.empty();
+        while (pause(SCRUB_PAUSE_MS)) {
+            Set<String> damage = findDamage(server, bytes -> pause(bytes / SCRUB_BYTES_PER_MS));
+            if (!damage.isEmpty() && pause(CONFIRM_PAUSE_MS)) {
+                damage.retainAll(findDamage(server, _ -> pause(0)));
+            }
+            if (damage.isEmpty() || !pause(0)) {
+                problem = Optional.empty();
+                continue;
+            }
+            List<BrokerRegistration> others =
+                    server.metadata().cluster().brokers().values().stream()
+                            .filter(broker ->
+                                    broker.id() != server.id() && server.isVoter(broker.id()))
+                            .toList();
+            report(
+                    "is damaged: "
+                            + summarize(damage)
+                            + (others.isEmpty()
+                                    ? ". It is the only replica: run 'cyxcloud log checkpoint', and restart the server"
+                                    : ""));
+            // Without all the others, a restart would stop the service and might repair nothing.
+            if (!others.isEmpty() && others.stream().noneMatch(BrokerRegistration::fenced)) {
+                return Optional.of(summarize(damage));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Set<String> findDamage(ReplicaServer server, LongPredicate onRead) {
+        Set<String> damage = new TreeSet<>();
+        try {
+            damage.addAll(
+                    files.findDamage(
+                            ReplicaFiles.partitions(server.metadata(), server.id()).keySet(),
+                            onRead));
+            if (LogStamps.recorded(roster.get(), disk) > LogStamps.read(disk)) {
+                damage.add("its stamp is damaged");
+            }
+        } catch (IOException | UncheckedIOException e) {
+            damage.add("it cannot be read: " + e.getMessage());
+        }
+        return damage;
+    }
+
+    private boolean mustRejoin(String reason) {
+        report(
+                "is copied again once the other replicas serve the log: %s. If they cannot: %s"
+                        .formatted(reason, recoveryAdvice()));
+        return false;
+    }
+
+    private static String recoveryAdvice() {
+        return "Stop all servers, and run 'cyxcloud log recover --damaged' with all disks. That loses the writes after the last backup, about 30 seconds";
+    }
+
+    private static String summarize(Collection<String> damage) {
+        return damage.iterator().next()
+                + (damage.size() > 1 ? " (and %d more)".formatted(damage.size() - 1) : "");
+    }
+
+    private void report(String state) {
+        Optional<String> next = Optional.of("the log replica on " + disk.name() + " " + state);
+        if (!next.equals(problem)) {
+            LOG.warn("{}", next.get());
+        }
+        problem = next;
+    }
+
+    /** Returns false if the replica is stopping. */
+    private boolean pause(long ms) {
+        try {
+            return !stopRequested.await(ms, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}

@@ -1,0 +1,370 @@
+package io.cyxcloud.server.broker.recovery;
+
+import static io.cyxcloud.server.broker.recovery.LogPartition.CONTROLLER;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.server.broker.MetadataLog;
+import io.cyxcloud.server.broker.recovery.ReplicaRecovery.IncompleteException;
+import io.cyxcloud.server.broker.recovery.ReplicaRecovery.Peer;
+import io.cyxcloud.testkit.Repetitions;
+import io.cyxcloud.testkit.Seeds;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.metadata.ConfigRecord;
+import org.apache.kafka.common.metadata.NoOpRecord;
+import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.TopicRecord;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.record.DefaultRecordBatch;
+import org.apache.kafka.common.record.MemoryRecords;
+import org.apache.kafka.common.record.SimpleRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Damages the files of three replicas, and expects the original bytes after their recovery. */
+class ReplicaRecoveryTest {
+    private static final LogPartition PLAIN =
+            new LogPartition("plain", 0, "q1Sh3r9xTzK7bM2vLw8YdA", false);
+    private static final LogPartition COMPACTED =
+            new LogPartition("compacted", 0, "Zp4nC6uJQeG0tH5yRk1XfQ", true);
+    private static final LogPartition HEARTBEATS =
+            new LogPartition("cyx.heartbeats", 0, "m8Vb2aWsR4iN9oE7cD3lUg", false);
+    private static final List<LogPartition> TOPICS = List.of(PLAIN, COMPACTED, HEARTBEATS);
+    private static final List<LogPartition> ALL = List.of(CONTROLLER, PLAIN, COMPACTED, HEARTBEATS);
+    private static final int BATCH_COUNT = 24;
+    private static final int ROUNDS = Repetitions.of("seeds", 15, 300);
+
+    private final Random random = new Random(Seeds.next());
+    private final Map<LogPartition, List<MemoryRecords>> history = new HashMap<>();
+    private final Map<LogPartition, MemoryRecords> original = new HashMap<>();
+    private final List<TestReplica> replicas = new ArrayList<>();
+
+    @TempDir Path directory;
+
+    @Test
+    void intactFilesAreNotReported() throws IOException {
+        create(true);
+        assertThat(replicas.getFirst().files().findDamage(TOPICS, _ -> true)).isEmpty();
+    }
+
+    @Test
+    void anyDamageToOneReplicaIsRepairedAndDoesNotSpread() throws IOException {
+        for (int round = 0; round < ROUNDS; round++) {
+            create(random.nextBoolean());
+            int oneIn = 1 + random.nextInt(6);
+            int kind = random.nextInt(8);
+            try (Stream<Path> files = Files.walk(replicas.getFirst().root())) {
+                for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+                    if (!file.endsWith("meta.properties") && random.nextInt(oneIn) == 0) {
+                        damage(file, kind < 4 ? kind : random.nextInt(4));
+                    }
+                }
+            }
+            recoverAll();
+        }
+    }
+
+    @Test
+    void damageToTheOffsetsAndEpochsThatNoChecksumCoversIsRepaired() throws IOException {
+        for (int round = 0; round < ROUNDS; round++) {
+            create(random.nextBoolean());
+            for (LogPartition partition : ALL) {
+                int batch = random.nextBoolean() ? BATCH_COUNT - 1 : random.nextInt(BATCH_COUNT);
+                // An offset that moves within a gap of a compacted log keeps its order, and stays
+                // unnoticed.
+                int field =
+                        List.of(0, 6, partition.compacted() ? 5 : 7, 11, 12, 15, 16)
+                                .get(random.nextInt(7));
+                replicas.get(random.nextInt(3))
+                        .flip(
+                                partition,
+                                8L * (position(partition, batch) + field) + random.nextInt(8));
+            }
+            recoverAll();
+        }
+    }
+
+    @Test
+    void replicasThatAreAllDamagedCompleteEachOther() throws IOException {
+        for (int round = 0; round < ROUNDS; round++) {
+            create(random.nextBoolean());
+            for (LogPartition partition : ALL) {
+                for (int i = 0; i < 3; i++) {
+                    corrupt(replicas.get(i), partition, 8 * i + random.nextInt(8));
+                }
+            }
+            recoverAll();
+        }
+    }
+
+    @Test
+    void aTailThatEndsWithAWholeBatchIsFoundByComparison() throws IOException {
+        create(false);
+        for (LogPartition partition : ALL) {
+            rewrite(replicas.getFirst(), partition, batches(partition).subList(0, 2));
+        }
+        recover(replicas.getFirst(), replicas.subList(0, 2));
+        replicas.subList(1, 3).clear();
+        assertIntact();
+    }
+
+    @Test
+    void aLostTailNeedsEveryVoterButAGapDoesNot() throws IOException {
+        create(true);
+        TestReplica own = replicas.getFirst();
+        corrupt(own, PLAIN, 3);
+        recover(own, replicas.subList(0, 2));
+        corrupt(own, PLAIN, BATCH_COUNT - 1);
+        assertRefused(own, replicas.subList(0, 2), IncompleteException.Kind.PEER_MISSING);
+        recoverAll();
+    }
+
+    @Test
+    void aRecordWithoutAnIntactCopyStopsTheReplicaAndCutsNothing() throws IOException {
+        create(false);
+        for (TestReplica replica : replicas) {
+            corrupt(replica, PLAIN, 5);
+        }
+        assertRefused(replicas.getFirst(), replicas, IncompleteException.Kind.RECORDS_LOST);
+    }
+
+    @Test
+    void theOnlyReplicaSurvivesTornWritesLostHeartbeatsAndWrongDerivedFiles() throws IOException {
+        create(false);
+        replicas.subList(1, 3).clear();
+        TestReplica own = replicas.getFirst();
+        Files.write(own.segments(PLAIN).getLast(), new byte[100], StandardOpenOption.APPEND);
+        Files.writeString(
+                own.files().directory(PLAIN).resolve(PartitionScan.EPOCHS), "0\n1\n77 0\n");
+        corrupt(own, HEARTBEATS, 5);
+        original.put(
+                HEARTBEATS,
+                MemoryRecords.readableRecords(
+                        own.records(HEARTBEATS)
+                                .buffer()
+                                .position(position(HEARTBEATS, 6))
+                                .slice()));
+        recoverAll();
+    }
+
+    @Test
+    void aWrongStartOffsetDeletesNothing() throws IOException {
+        create(true);
+        Path starts = replicas.getFirst().root().resolve(ReplicaFiles.STARTS);
+        CheckpointTable.write(starts, Map.of("plain 0", 20L, "compacted 0", 9_000L));
+        recoverAll();
+        assertThat(CheckpointTable.read(starts)).isEmpty();
+    }
+
+    @Test
+    void aDivergingHistoryIsLeftToKafka() throws IOException {
+        create(false);
+        List<MemoryRecords> diverged = new ArrayList<>(batches(PLAIN).subList(0, 4));
+        diverged.add(batch(diverged.getLast().firstBatch().nextOffset(), 99, new byte[1]));
+        TestReplica own = replicas.getFirst();
+        rewrite(own, PLAIN, diverged);
+        MemoryRecords before = own.records(PLAIN);
+        for (TestReplica replica : replicas) {
+            recover(replica, replicas);
+            assertThat(replica.records(PLAIN))
+                    .isEqualTo(replica.equals(own) ? before : original.get(PLAIN));
+        }
+    }
+
+    @Test
+    void aReplicaThatForgotItsVoteSkipsThatEpoch() throws IOException {
+        create(false);
+        TestReplica own = replicas.getFirst();
+        replicas.getLast().files().controller().enterEpoch(50);
+        Files.delete(own.files().directory(CONTROLLER).resolve("quorum-state"));
+        assertRefused(own, replicas.subList(0, 2), IncompleteException.Kind.PEER_MISSING);
+        recover(own, replicas);
+        assertThat(own.files().summary().epoch()).isEqualTo(51);
+    }
+
+    private void assertRefused(
+            TestReplica own, List<TestReplica> reachable, IncompleteException.Kind kind)
+            throws IOException {
+        MemoryRecords before = own.records(PLAIN);
+        assertThatThrownBy(() -> recover(own, reachable))
+                .isInstanceOfSatisfying(
+                        IncompleteException.class, e -> assertThat(e.kind()).isEqualTo(kind));
+        assertThat(own.records(PLAIN)).isEqualTo(before);
+    }
+
+    private void recoverAll() throws IOException {
+        Collections.shuffle(replicas, random);
+        for (TestReplica replica : replicas) {
+            recover(replica, replicas);
+        }
+        assertIntact();
+    }
+
+    private void recover(TestReplica own, List<TestReplica> reachable) throws IOException {
+        List<Peer> peers = new ArrayList<>();
+        for (TestReplica other : reachable) {
+            if (!other.equals(own)) {
+                peers.add(new Peer(other.files(), other.files().summary()));
+            }
+        }
+        var _ =
+                new ReplicaRecovery(
+                                own.files(),
+                                peers,
+                                (_, needsAll) ->
+                                        Optional.of("one is away")
+                                                .filter(_ ->
+                                                        needsAll
+                                                                && reachable.size()
+                                                                        < replicas.size()))
+                        .run(false);
+    }
+
+    private void assertIntact() throws IOException {
+        for (TestReplica replica : replicas) {
+            for (LogPartition partition : ALL) {
+                PartitionScan scan = replica.files().scanner().open(partition).readFrom(0);
+                assertThat(replica.records(partition))
+                        .as("%s: %s", scan.directory(), scan.copy())
+                        .isEqualTo(original.get(partition));
+                assertThat(scan.hasLostRecords())
+                        .as("%s: %s", scan.directory(), scan.copy())
+                        .isFalse();
+                assertThat(scan.segments())
+                        .as("an index is right, or left for Kafka to build")
+                        .allMatch(one ->
+                                one.hasIntactIndexes()
+                                        || Files.notExists(
+                                                PartitionScan.file(
+                                                        scan.directory(), one.base(), ".index")));
+            }
+        }
+    }
+
+    private void damage(Path file, int kind) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        switch (bytes.length == 0 ? 0 : kind) {
+            case 0 -> Files.delete(file);
+            case 1 -> Files.write(file, new byte[bytes.length]);
+            case 2 -> Files.write(file, Arrays.copyOf(bytes, random.nextInt(bytes.length)));
+            default -> TestReplica.flip(file, random.nextInt(8 * bytes.length));
+        }
+    }
+
+    private void corrupt(TestReplica replica, LogPartition partition, int batch)
+            throws IOException {
+        replica.flip(
+                partition,
+                8L * (position(partition, batch) + DefaultRecordBatch.RECORD_BATCH_OVERHEAD));
+    }
+
+    private static void rewrite(
+            TestReplica replica, LogPartition partition, List<MemoryRecords> batches)
+            throws IOException {
+        for (String name : PartitionScan.names(replica.files().directory(partition))) {
+            if (name.startsWith("0")) {
+                Files.delete(replica.files().directory(partition).resolve(name));
+            }
+        }
+        replica.write(partition, batches, BATCH_COUNT);
+    }
+
+    private int position(LogPartition partition, int batch) {
+        return batches(partition).stream().limit(batch).mapToInt(MemoryRecords::sizeInBytes).sum();
+    }
+
+    private List<MemoryRecords> batches(LogPartition partition) {
+        return requireNonNull(history.get(partition));
+    }
+
+    private void create(boolean isClean) throws IOException {
+        ALL.forEach(partition -> history.put(partition, randomHistory(partition)));
+        replicas.clear();
+        for (int id = 0; id < 3; id++) {
+            TestReplica replica =
+                    TestReplica.create(
+                            Files.createTempDirectory(directory, "replica" + id + "-"), id);
+            for (LogPartition partition : ALL) {
+                replica.write(partition, batches(partition), 5 + random.nextInt(BATCH_COUNT));
+                original.put(partition, replica.records(partition));
+            }
+            if (isClean) {
+                replica.stopCleanly(TOPICS);
+            }
+            replicas.add(replica);
+        }
+    }
+
+    private List<MemoryRecords> randomHistory(LogPartition partition) {
+        List<ApiMessage> metadata = new ArrayList<>();
+        for (LogPartition topic : TOPICS) {
+            Uuid id = Uuid.fromString(topic.topicId());
+            metadata.add(new TopicRecord().setName(topic.topic()).setTopicId(id));
+            metadata.add(
+                    new PartitionRecord()
+                            .setTopicId(id)
+                            .setPartitionId(0)
+                            .setReplicas(List.of(0, 1, 2))
+                            .setIsr(List.of(0, 1, 2)));
+        }
+        metadata.add(
+                new ConfigRecord()
+                        .setResourceType(ConfigResource.Type.TOPIC.id())
+                        .setResourceName(COMPACTED.topic())
+                        .setName("cleanup.policy")
+                        .setValue("compact"));
+        List<MemoryRecords> batches = new ArrayList<>();
+        long offset = 0;
+        int epoch = 1;
+        for (int i = 0; i < BATCH_COUNT; i++) {
+            batches.add(
+                    partition.equals(CONTROLLER)
+                            ? batch(
+                                    offset,
+                                    epoch,
+                                    MetadataLog.encode(
+                                            i < metadata.size()
+                                                    ? metadata.get(i)
+                                                    : new NoOpRecord(),
+                                            (short) 0))
+                            : batch(
+                                    offset,
+                                    epoch,
+                                    new byte[1 + random.nextInt(3)][random.nextInt(50)]));
+            // Compaction never reaches the newest records.
+            offset =
+                    batches.getLast().firstBatch().nextOffset()
+                            + (partition.compacted() && i < BATCH_COUNT - 4
+                                    ? random.nextInt(3)
+                                    : 0);
+            epoch += random.nextInt(5) == 0 ? 1 : 0;
+        }
+        return batches;
+    }
+
+    private static MemoryRecords batch(long offset, int epoch, byte[]... values) {
+        return MemoryRecords.withRecords(
+                offset,
+                Compression.NONE,
+                epoch,
+                Stream.of(values)
+                        .map(value -> new SimpleRecord(1_000 + offset, value))
+                        .toArray(SimpleRecord[]::new));
+    }
+}
