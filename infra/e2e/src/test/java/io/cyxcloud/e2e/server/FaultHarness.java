@@ -69,6 +69,12 @@ final class FaultHarness implements AutoCloseable {
                         cluster.machines().stream().map(this::gateway).toList(),
                         ServerCluster.BUCKET,
                         random.nextLong());
+        // A checkpoint from before the others joined does not survive the first machine.
+        var _ =
+                cluster.awaitStatus(status ->
+                        assertThat(status.at("/encoding/bytesLeft").asLong(-1))
+                                .as("bytes to re-encode")
+                                .isZero());
     }
 
     /** Returns random faults. None repeats before all that apply to the layout have occurred. */

@@ -2,6 +2,7 @@ package io.cyxcloud.e2e.server;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.e2e.support.Shell;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.VerifiedLoad;
 import java.nio.file.Path;
@@ -42,10 +43,16 @@ class ServerFaultsIT {
     void findsSkippedSync(@TempDir Path directory) throws Exception {
         try (FaultHarness harness = new FaultHarness(directory, "1x4")) {
             harness.start();
-            harness.victim(1).restartWith(Map.of("LD_PRELOAD", "libeatmydata.so"));
+            Injection victim = harness.victim(1);
+            victim.restartWith(Map.of("LD_PRELOAD", "libeatmydata.so"));
+            // Only the clients' writes are to be lost, not the files that the server needs to
+            // start.
+            for (DiskImage disk : victim.allDisks()) {
+                Shell.script("sync --file-system $1", disk.root());
+            }
             assertThatThrownBy(() -> harness.inject(Fault.POWER_CUT))
                     .message()
-                    .containsAnyOf("lost writes", "NoSuchKey");
+                    .containsAnyOf("lost writes", "NoSuchKey", "the event log lost records");
         }
     }
 

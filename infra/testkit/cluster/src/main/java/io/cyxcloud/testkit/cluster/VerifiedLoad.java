@@ -34,8 +34,8 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
  * Clients that keep writing and reading one bucket of {@link TestServer}s, as if behind a load
- * balancer. Each repeats its request after a 5xx status or a broken connection. Any other error,
- * and any wrong byte, fails the next call of the test's thread.
+ * balancer. Each repeats its request after a 5xx status or a broken connection. Any other error, a
+ * demand for an operator, and any wrong byte fails the next call of the test's thread.
  */
 public final class VerifiedLoad implements AutoCloseable {
     private static final int INLINE_BYTES_MAX = 16 << 10;
@@ -422,7 +422,9 @@ public final class VerifiedLoad implements AutoCloseable {
     private static boolean isTemporary(@Nullable Throwable failure) {
         return switch (failure) {
             case null -> false;
-            case S3Exception rejected -> rejected.statusCode() >= 500;
+            case S3Exception rejected ->
+                    rejected.statusCode() >= 500
+                            && !String.valueOf(rejected.getMessage()).contains("an operator must");
             case IOException _ -> true;
             case SdkClientException other
                     when String.valueOf(other.getMessage())
