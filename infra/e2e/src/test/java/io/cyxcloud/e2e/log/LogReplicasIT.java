@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.server.broker.BrokerDirectory;
 import io.cyxcloud.server.broker.BrokerLink;
+import io.cyxcloud.server.broker.recovery.ReplicaFiles;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.machine.core.DiskState;
@@ -145,10 +146,15 @@ class LogReplicasIT {
                 .until(() -> Files.readAllBytes(segment)[Records.MAGIC_OFFSET] != 0);
         awaitLog("scrubbed", onThreeDisks.formatted("m2-d2, m2-d3, m2-d4"));
 
+        Path cleaned = directory.resolve("d/log/m2-d3/cleaner-offset-checkpoint");
+        await().atMost(WAIT_MAX).until(() -> Files.readString(cleaned).contains("compacted"));
         // The survivor must have every record for the comparison at the end.
         writing = false;
         assertThat(writer.join(WAIT_MAX)).isTrue();
         stop(2);
+        for (Disk disk : disks) {
+            assertIntact(disk.log());
+        }
         for (int lost : List.of(3, 4)) {
             roster.updateAndGet(all ->
                     all.withMachine(
@@ -216,7 +222,34 @@ class LogReplicasIT {
             admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3))).all().get();
             var _ = link.createTopics();
             transactions.initTransactions();
+            writeCompacted(admin, transactions);
         }
+    }
+
+    /** Leaves gaps, empty batches and aborted transactions, none of which is damage. */
+    private static void writeCompacted(Admin admin, KafkaProducer<Integer, Integer> producer)
+            throws Exception {
+        Map<String, String> settings =
+                Map.of("cleanup.policy", "compact", "segment.ms", "1", "index.interval.bytes", "1");
+        admin.createTopics(List.of(new NewTopic("compacted", 1, (short) 1).configs(settings)))
+                .all()
+                .get();
+        for (int i = 0; i < 12; i++) {
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("compacted", i % 3, i)).get();
+            if (i % 4 == 1) {
+                producer.abortTransaction();
+            } else {
+                producer.commitTransaction();
+            }
+        }
+    }
+
+    private static void assertIntact(Path replica) throws IOException {
+        ReplicaFiles files = new ReplicaFiles(replica);
+        var partitions =
+                ReplicaFiles.partitions(files.metadata().image(), files.summary().id()).keySet();
+        assertThat(files.findDamage(partitions, _ -> true)).isEmpty();
     }
 
     private void changeAddress(int number, String address) throws Exception {

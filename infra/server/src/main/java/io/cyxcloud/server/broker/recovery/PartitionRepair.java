@@ -71,8 +71,7 @@ final class PartitionRepair {
     }
 
     private void install(List<Segment> kept) throws IOException {
-        Files.deleteIfExists(scan.directory().resolve(PartitionScan.EPOCHS));
-        DurableFiles.sync(scan.directory());
+        writeEpochs(scan.directory(), plan.pieces().stream().map(RepairPlan.Piece::run).toList());
         // A segment ends where the next begins, so the later ones must exist first.
         for (long base : staged.reversed()) {
             deleteIndexes(scan.directory(), base);
@@ -158,20 +157,25 @@ final class PartitionRepair {
         return PartitionScan.file(scan.directory(), base, suffix);
     }
 
-    /** Writes the file of leader epochs if it is missing, and has Kafka rebuild wrong indexes. */
+    /** Has Kafka rebuild wrong indexes, and replaces a malformed file of epochs. */
     static void rebuildDerivedFiles(PartitionScan intact) throws IOException {
         for (Segment segment : intact.segments()) {
             if (!segment.hasIntactIndexes()) {
                 deleteIndexes(intact.directory(), segment.base());
             }
         }
-        if (intact.lacksEpochs()) {
-            Map<String, Long> epochs = new LinkedHashMap<>();
-            intact.copy().runs().stream()
-                    .filter(run -> run.epoch() != Run.UNKNOWN_EPOCH)
-                    .forEach(run -> epochs.putIfAbsent(String.valueOf(run.epoch()), run.first()));
-            CheckpointTable.write(intact.directory().resolve(PartitionScan.EPOCHS), epochs);
+        Path epochs = intact.directory().resolve(PartitionScan.EPOCHS);
+        CheckpointTable.write(epochs, CheckpointTable.read(epochs));
+    }
+
+    static void writeEpochs(Path directory, List<Run> runs) throws IOException {
+        Map<String, Long> epochs = new LinkedHashMap<>();
+        for (Run run : runs) {
+            if (run.epoch() != Run.UNKNOWN_EPOCH) {
+                epochs.putIfAbsent(String.valueOf(run.epoch()), run.first());
+            }
         }
+        CheckpointTable.write(directory.resolve(PartitionScan.EPOCHS), epochs);
     }
 
     private static void deleteIndexes(Path directory, long base) throws IOException {

@@ -60,6 +60,7 @@ final class PartitionScan {
     private long end;
     private int lastEpoch;
     private boolean contradictsEpochs;
+    private boolean ignoresEpochs;
 
     /**
      * Lists the segments.
@@ -167,8 +168,12 @@ final class PartitionScan {
         return contradictsEpochs;
     }
 
-    boolean lacksEpochs() {
-        return epochs.isEmpty();
+    /**
+     * Makes the scan trust the batches' epochs, which the file of epochs must otherwise confirm.
+     */
+    PartitionScan ignoringEpochs() {
+        ignoresEpochs = true;
+        return this;
     }
 
     /** Describes the first damage, in the same words for as long as it lasts. */
@@ -187,6 +192,14 @@ final class PartitionScan {
                 .findFirst()
                 .map(segment ->
                         "%s has a damaged index at offset %d".formatted(partition, segment.base()));
+    }
+
+    /** Kafka drops the entries for deleted records, which may still be in the first segment. */
+    private boolean confirms(long offset, int epoch) {
+        Map.Entry<Long, Integer> recorded = epochs.floorEntry(offset);
+        return recorded != null
+                ? recorded.getValue() == epoch
+                : !epochs.isEmpty() && epoch <= epochs.firstEntry().getValue();
     }
 
     private void cover(long first, long to, int epoch) {
@@ -274,17 +287,17 @@ final class PartitionScan {
             if (first > end && !isPlausibleGap(batch, following)) {
                 return false;
             }
-            Map.Entry<Long, Integer> recorded = epochs.floorEntry(first);
-            if (recorded == null) {
+            if (ignoresEpochs) {
                 return epoch == lastEpoch
                         || following == null
                         || following.partitionLeaderEpoch() >= epoch;
             }
-            if (recorded.getValue() != epoch) {
+            boolean isConfirmed = confirms(first, epoch);
+            if (!isConfirmed) {
                 contradictsEpochs = true;
                 durableEnd = Math.max(durableEnd, batch.nextOffset());
             }
-            return recorded.getValue() == epoch;
+            return isConfirmed;
         }
 
         /** A gap before a batch may also mean that a bit of its offset has flipped. */

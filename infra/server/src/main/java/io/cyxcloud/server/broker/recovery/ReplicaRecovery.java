@@ -222,8 +222,9 @@ public final class ReplicaRecovery {
             require(true, partition + " has lost records, and ");
         }
         if (isIncomplete && scan.contradictsEpochs()) { // no peer confirms the file of epochs
-            Files.delete(scan.directory().resolve(PartitionScan.EPOCHS));
-            repair(files.scanner().open(partition).readFrom(0), sources, isInSync);
+            PartitionScan trusting = files.scanner().open(partition).ignoringEpochs().readFrom(0);
+            PartitionRepair.writeEpochs(scan.directory(), trusting.copy().runs());
+            repair(trusting, sources, isInSync);
             return;
         }
         if (isIncomplete) {

@@ -6,6 +6,7 @@ import io.cyxcloud.server.broker.recovery.ReplicaFiles;
 import io.cyxcloud.server.broker.recovery.ReplicaRecovery;
 import io.cyxcloud.server.broker.recovery.ReplicaRecovery.IncompleteException;
 import io.cyxcloud.server.broker.recovery.ReplicaSource;
+import io.cyxcloud.server.format.DataFormat;
 import io.cyxcloud.server.machine.core.DiskName;
 import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.disk.Disk;
@@ -44,6 +45,10 @@ final class ReplicaCheck {
     /** A write, a truncation or a deletion that looked like damage has finished after this time. */
     private static final long CONFIRM_PAUSE_MS = 3_000;
 
+    private static final String RECOVERY_ADVICE =
+            "Stop all servers, and run 'cyxcloud log recover --damaged' with all disks. That loses"
+                    + " the writes after the last backup, about 30 seconds";
+
     private final Disk disk;
     private final ReplicaFiles files;
     private final Supplier<Roster> roster;
@@ -79,6 +84,7 @@ final class ReplicaCheck {
             return mustRejoin("meta.properties is damaged");
         }
         directory.requireSpace();
+        DataFormat.BROKER.restore(disk.log());
         while (true) {
             long recorded = LogStamps.recorded(roster.get(), disk);
             boolean isRolledBack = LogStamps.read(disk) < recorded;
@@ -99,7 +105,7 @@ final class ReplicaCheck {
                     return mustRejoin(String.valueOf(e.getMessage()));
                 }
                 boolean isLost = e.kind() == IncompleteException.Kind.RECORDS_LOST;
-                report("cannot start: " + e.getMessage() + (isLost ? ". " + recoveryAdvice() : ""));
+                report("cannot start: " + e.getMessage() + (isLost ? ". " + RECOVERY_ADVICE : ""));
                 if (!pause(isLost ? RETRY_AFTER_LOSS_MS : RETRY_MS)) {
                     return true;
                 }
@@ -159,14 +165,16 @@ final class ReplicaCheck {
     }
 
     private boolean mustRejoin(String reason) {
-        report(
-                "is copied again once the other replicas serve the log: %s. If they cannot: %s"
-                        .formatted(reason, recoveryAdvice()));
+        int diskCount =
+                roster.get().members().stream().mapToInt(one -> one.memberDisks().size()).sum();
+        String advice =
+                switch (diskCount) {
+                    case 1 -> RECOVERY_ADVICE;
+                    case 2 -> "Start without this disk, and with --resume";
+                    default -> "It is copied again once the other replicas serve the log";
+                };
+        report("cannot start: " + reason + ". " + advice);
         return false;
-    }
-
-    private static String recoveryAdvice() {
-        return "Stop all servers, and run 'cyxcloud log recover --damaged' with all disks. That loses the writes after the last backup, about 30 seconds";
     }
 
     private static String summarize(Collection<String> damage) {

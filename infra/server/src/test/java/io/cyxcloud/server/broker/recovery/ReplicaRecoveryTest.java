@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cyxcloud.server.broker.MetadataLog;
 import io.cyxcloud.server.broker.recovery.ReplicaRecovery.IncompleteException;
 import io.cyxcloud.server.broker.recovery.ReplicaRecovery.Peer;
+import io.cyxcloud.testkit.FileDamage;
 import io.cyxcloud.testkit.Repetitions;
 import io.cyxcloud.testkit.Seeds;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -69,11 +69,11 @@ class ReplicaRecoveryTest {
             create(random.nextBoolean());
             int oneIn = 1 + random.nextInt(6);
             int kind = random.nextInt(8);
-            try (Stream<Path> files = Files.walk(replicas.getFirst().root())) {
-                for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-                    if (!file.endsWith("meta.properties") && random.nextInt(oneIn) == 0) {
-                        damage(file, kind < 4 ? kind : random.nextInt(4));
-                    }
+            for (Path file : FileDamage.filesIn(replicas.getFirst().root())) {
+                if (!file.endsWith("meta.properties") && random.nextInt(oneIn) == 0) {
+                    List.of(FileDamage.values())
+                            .get(kind < 4 ? kind : random.nextInt(4))
+                            .apply(file, random);
                 }
             }
             recoverAll();
@@ -91,10 +91,12 @@ class ReplicaRecoveryTest {
                 int field =
                         List.of(0, 6, partition.compacted() ? 5 : 7, 11, 12, 15, 16)
                                 .get(random.nextInt(7));
-                replicas.get(random.nextInt(3))
-                        .flip(
-                                partition,
-                                8L * (position(partition, batch) + field) + random.nextInt(8));
+                TestReplica victim = replicas.get(random.nextInt(3));
+                victim.flip(
+                        partition, 8L * (position(partition, batch) + field) + random.nextInt(8));
+                if (random.nextBoolean()) {
+                    Files.delete(victim.files().directory(partition).resolve(PartitionScan.EPOCHS));
+                }
             }
             recoverAll();
         }
@@ -164,10 +166,13 @@ class ReplicaRecoveryTest {
     }
 
     @Test
-    void aWrongStartOffsetDeletesNothing() throws IOException {
+    void wrongCheckpointsDeleteNothing() throws IOException {
         create(true);
         Path starts = replicas.getFirst().root().resolve(ReplicaFiles.STARTS);
         CheckpointTable.write(starts, Map.of("plain 0", 20L, "compacted 0", 9_000L));
+        for (String name : List.of(ReplicaFiles.SYNCED, ReplicaFiles.COMMITTED)) {
+            CheckpointTable.write(starts.resolveSibling(name), Map.of("plain 0", 9_000L));
+        }
         recoverAll();
         assertThat(CheckpointTable.read(starts)).isEmpty();
     }
@@ -254,16 +259,6 @@ class ReplicaRecoveryTest {
                                                 PartitionScan.file(
                                                         scan.directory(), one.base(), ".index")));
             }
-        }
-    }
-
-    private void damage(Path file, int kind) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
-        switch (bytes.length == 0 ? 0 : kind) {
-            case 0 -> Files.delete(file);
-            case 1 -> Files.write(file, new byte[bytes.length]);
-            case 2 -> Files.write(file, Arrays.copyOf(bytes, random.nextInt(bytes.length)));
-            default -> TestReplica.flip(file, random.nextInt(8 * bytes.length));
         }
     }
 

@@ -96,7 +96,7 @@ record TestReplica(Path root) {
         throw new AssertionError("no bit " + bit);
     }
 
-    static void flip(Path file, int bit) throws IOException {
+    private static void flip(Path file, int bit) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         bytes[bit / 8] ^= (byte) (1 << (bit % 8));
         Files.write(file, bytes);

@@ -75,7 +75,11 @@ public record RepairPlan(long start, long end, List<Piece> pieces, boolean hasLo
             backwards.add(piece.get());
             start = first;
         }
-        return new RepairPlan(start, end, backwards.reversed(), end < own.durableEnd());
+        // Of three replicas, any two have every committed record.
+        boolean isOutvoted =
+                copies.stream().skip(1).filter(copy -> !copy.hasLostTail()).count() >= 2;
+        return new RepairPlan(
+                start, end, backwards.reversed(), end < own.durableEnd() && !isOutvoted);
     }
 
     /** Returns the offset up to which each copy is proven to have the history of the longest. */
