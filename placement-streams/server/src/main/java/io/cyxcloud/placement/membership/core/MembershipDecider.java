@@ -43,10 +43,19 @@ import org.jspecify.annotations.Nullable;
  * avoids a repair storm. When such a group starts to return, its remaining nodes get a grace
  * period.
  *
+ * <p>On an overloaded host the timeouts would restart for ever. Silence is therefore also measured
+ * in listening time, which advances only when a heartbeat arrives, and never restarts (D431).
+ *
  * <p>A silent node in maintenance stays suspected and fails only when its maintenance window ends.
  * A replaced node is removed once it is offline and silent.
  */
 public final class MembershipDecider {
+    /** The most listening time that one gap between heartbeats adds. */
+    private static final long LISTENING_STEP_MS_MAX = 5_000;
+
+    /** Extends the timeouts in listening time, so that two gaps alone count against no node. */
+    private static final long LISTENING_GRACE_MS = 2 * LISTENING_STEP_MS_MAX;
+
     private final MembershipLimits limits;
     private final AdminCommandDecider adminCommands;
     private final DrainTracker drains;
@@ -55,7 +64,9 @@ public final class MembershipDecider {
     private final Map<NodeId, Long> lastHeartbeatMs = new HashMap<>();
     private final Map<NodeId, Heartbeat> latestHeartbeats = new HashMap<>();
     private final Map<NodeId, Long> failureDeferredMs = new HashMap<>();
+    private final Map<NodeId, Long> heardAtListeningMs = new HashMap<>();
     private ClusterMap map;
+    private long listeningMs;
     private long silenceFloorMs = Long.MIN_VALUE;
     private long lastAnyHeartbeatMs = Long.MIN_VALUE;
     private long tickMs = Long.MIN_VALUE;
@@ -98,6 +109,10 @@ public final class MembershipDecider {
                 || nowMs - lastAnyHeartbeatMs >= limits.quietMs()) {
             silenceFloorMs = nowMs;
         }
+        if (lastAnyHeartbeatMs != Long.MIN_VALUE) {
+            listeningMs += Math.clamp(nowMs - lastAnyHeartbeatMs, 0, LISTENING_STEP_MS_MAX);
+        }
+        heardAtListeningMs.put(heartbeat.node(), listeningMs);
         lastAnyHeartbeatMs = nowMs;
         lastHeartbeatMs.put(heartbeat.node(), nowMs);
         latestHeartbeats.put(heartbeat.node(), heartbeat);
@@ -307,7 +322,7 @@ public final class MembershipDecider {
                         .filter(other -> !other.hasAdminState(AdminStateKind.MAINTENANCE))
                         .filter(other -> silentMs(other.id(), nowMs) >= limits.quietMs())
                         .filter(other ->
-                                Math.abs(silenceStartMs(other.id()) - silenceStartMs(id))
+                                Math.abs(silentMs(other.id(), nowMs) - silentMs(id, nowMs))
                                         <= limits.massWindowMs())
                         .toList();
         // The disks of one machine do fall silent together.
@@ -336,7 +351,8 @@ public final class MembershipDecider {
     }
 
     private long silentMs(NodeId id, long nowMs) {
-        return nowMs - silenceStartMs(id);
+        long unheardMs = listeningMs - heardAtListeningMs.getOrDefault(id, 0L);
+        return Math.max(nowMs - silenceStartMs(id), unheardMs - LISTENING_GRACE_MS);
     }
 
     private long silenceStartMs(NodeId id) {

@@ -2,6 +2,8 @@ package io.cyxcloud.placement.membership.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.node.NodeEvent.NodeDegraded;
@@ -188,6 +190,22 @@ class MembershipDeciderTest {
         var _ = run(3_000, _ -> true);
         nowMs += 30_000;
         assertThat(run(10_000, _ -> true)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1_100, 2_500, 6_000})
+    void failsDeadNodeWithinThirtySecondsDespiteRepeatedPauses(long pauseMs) {
+        var _ = run(3_000, _ -> true);
+        List<NodeEvent> events = new ArrayList<>();
+        for (long endMs = nowMs + 30_000; nowMs + pauseMs <= endMs; ) {
+            nowMs += pauseMs;
+            for (int live = 1; live < NODES; live++) {
+                events.addAll(membership.onHeartbeat(heartbeat(live, ""), nowMs));
+                events.addAll(membership.tick(nowMs));
+            }
+        }
+        assertThat(nodes(events, NodeSuspected.class)).containsExactly(id(0));
+        assertThat(nodes(events, NodeFailed.class)).containsExactly(id(0));
     }
 
     @Test
