@@ -107,15 +107,21 @@ public final class RepairService implements AutoCloseable {
             RepairListener listener) {
         ThrottleFeed throttle = new ThrottleFeed(kafka, config.throttle());
         StreamsClients clients = new StreamsClients();
-        KafkaStreams streams =
-                new KafkaStreams(
-                        RepairTopology.build(
-                                config.limits(),
-                                new RepairLoad(config.budget(), throttle),
-                                map,
-                                () -> log.partitionCount(Topics.CHUNK_EVENTS)),
-                        kafka.withShortTimeout().with(streamsProperties(config)),
-                        clients);
+        KafkaStreams streams;
+        try {
+            streams =
+                    new KafkaStreams(
+                            RepairTopology.build(
+                                    config.limits(),
+                                    new RepairLoad(config.budget(), throttle),
+                                    map,
+                                    () -> log.partitionCount(Topics.CHUNK_EVENTS)),
+                            kafka.withShortTimeout().with(streamsProperties(config)),
+                            clients);
+        } catch (RuntimeException e) {
+            throttle.close();
+            throw e;
+        }
         RestartBackoff backoff = new RestartBackoff("repair stream thread");
         streams.setUncaughtExceptionHandler(fault -> {
             backoff.backoff(fault);

@@ -81,8 +81,9 @@ public class StreamsClients extends DefaultKafkaClientSupplier {
     }
 
     /**
-     * Begins to stop an application whose disk hangs, takes its threads out of the group and aborts
-     * their transactions. A successor would otherwise wait for both to time out. Does not block.
+     * Begins to stop an application whose disk or network hangs, takes its threads out of the group
+     * and aborts their transactions. A successor would otherwise wait for both to time out. Does
+     * not block.
      */
     public final void abandon(KafkaStreams streams) {
         isAbandoned = true;
@@ -117,7 +118,7 @@ public class StreamsClients extends DefaultKafkaClientSupplier {
                     (AbstractCoordinator) field(delegate.getClass(), "coordinator", delegate);
             var _ =
                     coordinator.maybeLeaveGroup(
-                            GroupMembershipOperation.LEAVE_GROUP, "its disk hangs");
+                            GroupMembershipOperation.LEAVE_GROUP, "it was abandoned");
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("unsupported version of the Kafka client", e);
         }

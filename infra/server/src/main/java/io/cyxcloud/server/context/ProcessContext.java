@@ -2,6 +2,7 @@ package io.cyxcloud.server.context;
 
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.placement.api.CommandLog;
@@ -231,6 +232,18 @@ public final class ProcessContext implements AutoCloseable {
                                     route(callerConfig), commandLog(), METADATA_DEADLINE));
         }
         return metadata;
+    }
+
+    /**
+     * Waits until every object partition is served.
+     *
+     * @throws io.cyxcloud.placement.api.MetadataUnavailableException after the timeout
+     */
+    public void awaitMetadataOwners(Duration timeout) {
+        // Not closed, because that would close the shared route.
+        var _ =
+                new StateCounts(route(config), timeout)
+                        .alerts(MetadataTable.OBJECTS, metadata(config).objectPartitions());
     }
 
     /** Declares that a placement role will run here, so that earlier queries wait for it. */

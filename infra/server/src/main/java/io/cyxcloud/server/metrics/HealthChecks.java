@@ -16,6 +16,12 @@ import org.jspecify.annotations.Nullable;
  * concurrent callers share one run of each check. Thread-safe.
  */
 public final class HealthChecks {
+    /** A server's check that fails while it is excluded or cut off. It does not block. */
+    public static final String NETWORK = "network";
+
+    /** A server's check that fails until it has taken its work back. It does not block. */
+    public static final String REJOIN = "rejoin";
+
     /** A role whose check takes longer than this is not ready. */
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 

@@ -259,12 +259,21 @@ final class GatewayRole {
     }
 
     private static Probes probes(CyxConfig config, HealthChecks health, Metadata metadata) {
-        HealthChecks.Check readable = new HealthChecks.Check(() -> readinessProblem(metadata));
+        HealthChecks.Check readable =
+                new HealthChecks.Check(() ->
+                        health.problemNow(HealthChecks.NETWORK)
+                                .or(() -> readinessProblem(metadata)));
         try {
             return new Probes(
                     () -> CompletableFuture.completedFuture(health.isAlive()),
                     () -> readable.run().thenApply(Optional::isEmpty),
-                    () -> health.check(RoleKind.GATEWAY.command()).thenApply(Optional::isEmpty),
+                    () ->
+                            health.problemNow(HealthChecks.NETWORK)
+                                            .or(() -> health.problemNow(HealthChecks.REJOIN))
+                                            .isPresent()
+                                    ? CompletableFuture.completedFuture(false)
+                                    : health.check(RoleKind.GATEWAY.command())
+                                            .thenApply(Optional::isEmpty),
                     config.gateway().console());
         } catch (IllegalArgumentException e) {
             throw new OperatorException("gateway.console: " + e.getMessage(), e);

@@ -80,14 +80,15 @@ final class PlacementRole {
                 config.placement().downtimeMax());
     }
 
-    private static GroupConfig group(CyxConfig config) {
+    private static GroupConfig group(CyxConfig config, boolean standbyFirst) {
         try {
             return new GroupConfig(
                     config.placement().standbys(),
                     config.placement().rack(),
                     config.placement().sessionTimeout(),
                     config.kafka().replicationFactor(),
-                    PlacementSection.threads(config));
+                    PlacementSection.threads(config),
+                    standbyFirst);
         } catch (IllegalArgumentException e) {
             throw new OperatorException("placement: " + e.getMessage(), e);
         }
@@ -144,7 +145,7 @@ final class PlacementRole {
                         endpoint,
                         config.net().listenAddress(),
                         TlsSection.files(config.tls()),
-                        group(config),
+                        group(config, context.hasManyRoles()),
                         rules(config));
         CloseableStack parts = new CloseableStack();
         PlacementService service;

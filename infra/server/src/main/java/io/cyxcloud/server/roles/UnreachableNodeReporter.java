@@ -9,6 +9,7 @@ import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.shards.WatchedTransport;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.server.context.ProcessContext;
+import io.cyxcloud.server.metrics.HealthChecks;
 import io.cyxcloud.shardstore.client.ShardClient;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -43,7 +44,9 @@ final class UnreachableNodeReporter {
                                     .node(node)
                                     .filter(n -> n.health().isResponsive())
                                     .isPresent();
-                    if (shouldReport) {
+                    // An excluded machine would take the nodes of the majority out of service.
+                    if (shouldReport
+                            && context.healthChecks().problemNow(HealthChecks.NETWORK).isEmpty()) {
                         report(log, node, reporter);
                     }
                     return shouldReport;

@@ -36,7 +36,8 @@ public final class StateCounts implements AutoCloseable {
     private final RetryingQueryClient client;
     private final Duration deadline;
 
-    StateCounts(MetadataRoute route, Duration deadline) {
+    /** Uses a route, and closes it with this client. */
+    public StateCounts(MetadataRoute route, Duration deadline) {
         this.client = new RetryingQueryClient(route);
         this.deadline = deadline;
     }

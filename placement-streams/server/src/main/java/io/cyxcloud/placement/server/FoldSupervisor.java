@@ -55,6 +55,7 @@ final class FoldSupervisor implements AutoCloseable {
 
     private static final int QUIET_CHECKS_PER_RUN = 6;
 
+    private static final Duration DRAIN = Duration.ofMillis(150);
     private static final Duration STOP_MAX = Duration.ofSeconds(15);
     private static final Logger LOG = LoggerFactory.getLogger(FoldSupervisor.class);
 
@@ -141,6 +142,22 @@ final class FoldSupervisor implements AutoCloseable {
         streams = null;
         if (running != null) {
             stop.accept(running);
+        }
+    }
+
+    /**
+     * Applies no more commands, and gives clients time to fetch the outcomes of the last ones. The
+     * next owner could not tell all of them.
+     */
+    void drain() {
+        KafkaStreams running = streams;
+        if (running != null && running.state() == KafkaStreams.State.RUNNING) {
+            running.pause();
+            try {
+                Thread.sleep(DRAIN);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

@@ -12,9 +12,15 @@ import java.time.Duration;
  *     reject values below their {@code group.min.session.timeout.ms}, which is 6 s by default
  * @param replicas the replication factor of the stores' changelogs
  * @param threads the number of stream threads in this instance, each of which is a group member
+ * @param standbyFirst whether to use the {@link StandbyFirstAssignor} if there are standbys
  */
 public record GroupConfig(
-        int standbys, String rack, Duration sessionTimeout, int replicas, int threads) {
+        int standbys,
+        String rack,
+        Duration sessionTimeout,
+        int replicas,
+        int threads,
+        boolean standbyFirst) {
     public static final int STANDBYS_MAX = 2;
     public static final Duration SESSION_TIMEOUT_MIN = Duration.ofSeconds(3);
     public static final Duration SESSION_TIMEOUT_MAX = Duration.ofSeconds(30);

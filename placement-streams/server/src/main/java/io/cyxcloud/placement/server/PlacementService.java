@@ -326,6 +326,9 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
     private void stop() {
         monitor.close();
         lifecycles.close();
+        if (hasPeers()) {
+            folds.drain();
+        }
         server.close();
         backoff.close();
         folds.close();

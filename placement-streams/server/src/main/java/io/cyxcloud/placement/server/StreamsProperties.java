@@ -148,6 +148,11 @@ final class StreamsProperties {
         p.put(StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG, RECOVERY_LAG_MAX_RECORDS);
         p.put(StreamsConfig.MAX_WARMUP_REPLICAS_CONFIG, WARMUPS_MAX);
         p.put(StreamsConfig.PROBING_REBALANCE_INTERVAL_MS_CONFIG, WARMUP_PROBE_MS);
+        if (group.standbyFirst()) {
+            p.put(
+                    StreamsConfig.InternalConfig.INTERNAL_TASK_ASSIGNOR_CLASS,
+                    StandbyFirstAssignor.class.getName());
+        }
         if (!group.rack().isEmpty()) {
             p.put(StreamsConfig.CLIENT_TAG_PREFIX + RACK_TAG, group.rack());
             p.put(StreamsConfig.RACK_AWARE_ASSIGNMENT_TAGS_CONFIG, RACK_TAG);

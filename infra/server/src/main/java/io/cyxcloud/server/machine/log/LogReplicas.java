@@ -17,6 +17,8 @@ import io.cyxcloud.server.machine.disk.RosterStore;
 import io.cyxcloud.server.machine.log.core.LogLayout;
 import io.cyxcloud.server.machine.log.core.LogState;
 import io.cyxcloud.server.machine.log.core.SlotPlanner;
+import io.cyxcloud.server.machine.peer.PeerProbes;
+import io.cyxcloud.server.machine.peer.core.LinkReport.Vote;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -24,12 +26,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.apache.kafka.image.MetadataImage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +76,7 @@ public final class LogReplicas implements AutoCloseable {
     private final Thread thread =
             Thread.ofPlatform().daemon().name("log-replicas").unstarted(this::run);
     private volatile Optional<LogState> latest = Optional.empty();
+    private volatile BooleanSupplier isExcluded = () -> false;
     private Thread stamper = Thread.ofVirtual().unstarted(() -> {});
     private long stampedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
 
@@ -142,6 +148,9 @@ public final class LogReplicas implements AutoCloseable {
      * a new cluster once all replicas vote, so that the first topics are redundant.
      */
     public Optional<String> pending() {
+        if (isExcluded.getAsBoolean()) {
+            return Optional.of("this machine is excluded until its links to the others are stable");
+        }
         List<Replica> all = replicas.all();
         int quota = LogLayout.quota(roster.current(), roster.identity().number());
         if (quota == 0 && all.isEmpty()) {
@@ -162,6 +171,45 @@ public final class LogReplicas implements AutoCloseable {
         return log.get().topics().isEmpty() && voterCount < quota
                 ? Optional.of("the log has %d of %d replicas".formatted(voterCount, quota))
                 : Optional.empty();
+    }
+
+    /** Reports this machine's vote to the probes, and runs no replica while they exclude it. */
+    public void follow(PeerProbes probes) {
+        isExcluded = probes::isExcluded;
+        probes.setVote(this::vote);
+        probes.listen(() -> {
+            if (probes.isExcluded()) {
+                // Not left to the thread, which may be waiting for an unreachable broker.
+                for (Replica replica : replicas.all()) {
+                    // A controller that nobody can call still wins elections.
+                    replica.server().ifPresent(ReplicaServer::leaveQuorum);
+                    replica.stop();
+                }
+            }
+            changes.release();
+        });
+    }
+
+    /** Returns whether no local replica has yet to catch up with a leader. Does not block. */
+    public boolean isCaughtUp() {
+        return pending().isEmpty()
+                && latest.stream()
+                        .allMatch(log -> servers().allMatch(server -> log.isCaughtUp(server.id())));
+    }
+
+    private Vote vote() {
+        Set<Integer> voters = latest.map(LogState::voters).orElse(Set.of());
+        if (!LogLayout.survivesMachineLoss(voters)
+                || servers().noneMatch(server -> voters.contains(server.id()))) {
+            return Vote.NONE;
+        }
+        return servers().anyMatch(ReplicaServer::isActiveController) ? Vote.LEADER : Vote.FOLLOWER;
+    }
+
+    private Stream<ReplicaServer> servers() {
+        return replicas.all().stream()
+                .filter(Replica::isServing)
+                .flatMap(one -> one.server().stream());
     }
 
     /**
@@ -284,6 +332,9 @@ public final class LogReplicas implements AutoCloseable {
     }
 
     private boolean updateReplicas(Optional<LogState> log, long nowMs) throws IOException {
+        if (isExcluded.getAsBoolean()) {
+            return replicas.follow(roster.self(), List.of(), nowMs);
+        }
         List<Disk> working = disks.healthy();
         Roster current = roster.current();
         SlotPlanner.Plan plan =

@@ -4,15 +4,17 @@ import io.cyxcloud.server.machine.core.DiskState;
 import io.cyxcloud.server.machine.core.MachineState;
 import io.cyxcloud.server.machine.core.Roster;
 import io.cyxcloud.server.machine.peer.core.Ballot;
+import io.cyxcloud.server.machine.peer.core.Connectivity;
 import io.cyxcloud.server.machine.peer.core.Revision;
 import io.cyxcloud.server.machine.peer.core.SharedState;
 import io.cyxcloud.server.machine.peer.core.SharedState.Applicant;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An operation of the peer API. A connection carries one request and one response, each as a {@link
- * PeerFrame}.
+ * PeerFrame}. Only {@link #PROBE} may be repeated on it.
  *
  * @param <Q> the request's type; {@code Boolean} if it has no content
  * @param <R> the response's type, likewise
@@ -33,6 +35,9 @@ record PeerCall<Q, R>(String name, Caller caller, Class<Q> request, Class<R> res
 
     /** The vote is in favor if {@code promised} is the request's ballot. */
     record Vote(Gossip gossip, Ballot promised, Revision accepted) {}
+
+    /** The token identifies the machine's datagrams. */
+    record Probe(int machine, long token, List<Connectivity.Relayed> reports) {}
 
     record JoinRequest(String secret, Applicant applicant) {}
 
@@ -74,6 +79,8 @@ record PeerCall<Q, R>(String name, Caller caller, Class<Q> request, Class<R> res
     static final PeerCall<Gossip, Gossip> EXCHANGE =
             new PeerCall<>("exchange", Caller.MACHINE, Gossip.class, Gossip.class);
 
+    static final PeerCall<Probe, Probe> PROBE =
+            new PeerCall<>("probe", Caller.MACHINE, Probe.class, Probe.class);
     static final PeerCall<VoteRequest, Vote> VOTE =
             new PeerCall<>("vote", Caller.MACHINE, VoteRequest.class, Vote.class);
 

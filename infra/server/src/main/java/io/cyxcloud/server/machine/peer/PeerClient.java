@@ -69,19 +69,12 @@ final class PeerClient {
      */
     <Q, R> R call(Target target, PeerCall<Q, R> call, Q request, Duration timeout)
             throws IOException {
-        PeerFrame response;
+
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-            socket.connect(target.address(), CONNECT_MS);
-            socket.setTcpNoDelay(true);
+
             CompletableFuture<Boolean> finished = SocketDeadlines.closeAfter(socket, timeout);
             try {
-                SSLSocket tls = sockets.secure(socket, true);
-                int machine = PeerSockets.peerOf(tls).map(PeerSockets::machineOf).orElse(0);
-                if (machine == 0 || !target.accepts().test(machine)) {
-                    throw new IOException("another machine has the address " + target);
-                }
-                PeerFrame.of(call.name(), request).write(tls);
-                response = PeerFrame.read(tls, PeerFrame.SIZE_BYTES_MAX);
+                return exchange(connect(socket, target), call, request);
             } catch (IOException e) {
                 throw finished.isDone()
                         ? new IOException("no response in " + timeout.toSeconds() + " s", e)
@@ -90,6 +83,24 @@ final class PeerClient {
                 finished.complete(true);
             }
         }
+    }
+
+    /** Connects a new socket, which the caller must close, and authenticates the target. */
+    SSLSocket connect(Socket socket, Target target) throws IOException {
+        socket.connect(target.address(), CONNECT_MS);
+        socket.setTcpNoDelay(true);
+        SSLSocket tls = sockets.secure(socket, true);
+        int machine = PeerSockets.peerOf(tls).map(PeerSockets::machineOf).orElse(0);
+        if (machine == 0 || !target.accepts().test(machine)) {
+            throw new IOException("another machine has the address " + target);
+        }
+        return tls;
+    }
+
+    /** Makes a {@link #call} on an open connection. */
+    static <Q, R> R exchange(Socket tls, PeerCall<Q, R> call, Q request) throws IOException {
+        PeerFrame.of(call.name(), request).write(tls);
+        PeerFrame response = PeerFrame.read(tls, PeerFrame.SIZE_BYTES_MAX);
         return switch (response.label()) {
             case PeerFrame.OK -> response.content(call.response());
             case PeerFrame.REJECTED -> throw new OperatorException(response.content(String.class));

@@ -27,7 +27,10 @@ import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the peer API, with a virtual thread for each connection. Thread-safe. */
+/**
+ * Serves the peer API, with a platform thread for each connection (see {@link PeerProbes}).
+ * Thread-safe.
+ */
 final class PeerServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
     private static final int CONNECTIONS_MAX = 128;
@@ -47,6 +50,9 @@ final class PeerServer implements AutoCloseable {
 
     private final ServerSocket listener = new ServerSocket();
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
+
+    /** The lasting connections of other machines, which do not count towards the limit. */
+    private final Set<Socket> probing = ConcurrentHashMap.newKeySet();
 
     /** The connections that have not sent their request yet, oldest first. Guarded by itself. */
     private final Set<Socket> waiting = new LinkedHashSet<>();
@@ -99,14 +105,14 @@ final class PeerServer implements AutoCloseable {
         while (!listener.isClosed()) {
             try {
                 Socket socket = listener.accept();
-                if (connections.size() >= CONNECTIONS_MAX && !evictOne()) {
+                if (connections.size() - probing.size() >= CONNECTIONS_MAX && !evictOne()) {
                     socket.close();
                 } else {
                     connections.add(socket);
                     synchronized (waiting) {
                         waiting.add(socket);
                     }
-                    Thread.ofVirtual().name("peer-request").start(() -> serve(socket));
+                    Thread.ofPlatform().daemon().name("peer-request").start(() -> serve(socket));
                 }
             } catch (IOException e) {
                 if (!listener.isClosed()) { // out of file descriptors, for example
@@ -160,7 +166,17 @@ final class PeerServer implements AutoCloseable {
                             tls, peer.isPresent() ? PeerFrame.SIZE_BYTES_MAX : ANONYMOUS_BYTES_MAX);
             read.complete(true);
             stopWaiting(socket);
-            respond(peer, request).write(tls);
+            PeerFrame response = respond(peer, request);
+            response.write(tls);
+            while (request.label().equals(PeerCall.PROBE.name())
+                    && response.label().equals(PeerFrame.OK)) {
+                written.complete(true);
+                probing.add(socket);
+                socket.setSoTimeout(Math.toIntExact(PeerClient.LOCAL_WORK.toMillis()));
+                request = PeerFrame.read(tls, PeerFrame.SIZE_BYTES_MAX);
+                response = respond(peer, request);
+                response.write(tls);
+            }
         } catch (IOException | InterruptedException e) {
             LOG.debug("a peer connection from {} failed", socket.getInetAddress(), e);
         } finally {
@@ -168,6 +184,7 @@ final class PeerServer implements AutoCloseable {
             written.complete(true);
             stopWaiting(socket);
             connections.remove(socket);
+            probing.remove(socket);
         }
     }
 

@@ -16,12 +16,12 @@ import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +43,8 @@ public final class PeerService implements AutoCloseable {
     private final Agreement agreement;
     private final PeerLinks links;
     private final PeerServer server;
+    private final PeerProbes probes;
+    private final InetSocketAddress listenAddress;
     private final Semaphore wakeups = new Semaphore(0);
     private volatile boolean closed;
 
@@ -64,18 +66,21 @@ public final class PeerService implements AutoCloseable {
         this.agreement = new Agreement(local);
         this.links = new PeerLinks(local, config.peers());
         int port = roster.self().ports().peer();
+        this.listenAddress =
+                config.address().isEmpty()
+                        ? new InetSocketAddress(port)
+                        : new InetSocketAddress(OwnAddress.parse(config.address()), port);
+        this.probes = new PeerProbes(roster, new PeerClient(sockets));
+        List<PeerServer.Route<?, ?>> routes =
+                new ArrayList<>(new PeerRoutes(roster, local, agreement, clock).all(departures));
+        routes.addAll(new PeerReplicas(local).routes());
+        routes.add(new PeerServer.Route<>(PeerCall.PROBE, probes::respond));
         this.server =
                 new PeerServer(
-                        config.address().isEmpty()
-                                ? new InetSocketAddress(port)
-                                : new InetSocketAddress(OwnAddress.parse(config.address()), port),
+                        listenAddress,
                         sockets,
                         number -> isRemoved(roster.current(), number),
-                        Stream.concat(
-                                        new PeerRoutes(roster, local, agreement, clock)
-                                                .all(departures).stream(),
-                                        new PeerReplicas(local).routes().stream())
-                                .toList());
+                        routes);
     }
 
     /**
@@ -109,6 +114,7 @@ public final class PeerService implements AutoCloseable {
             roster.listen(_ -> service.onChange());
             files.listen(service::onChange);
             service.links.wake();
+            service.probes.start(service.listenAddress);
             service.links.awaitFirstAttempts(PeerClient.LOCAL_WORK);
             requireMember(roster.current(), roster.identity());
             service.completePendingVote();
@@ -148,9 +154,19 @@ public final class PeerService implements AutoCloseable {
         return new PeerReplicas(local).of(disk);
     }
 
+    /** Names the unreachable machines, failed links and excluded machines. Does not block. */
+    public List<String> problems() {
+        return probes.problems();
+    }
+
+    public PeerProbes probes() {
+        return probes;
+    }
+
     @Override
     public void close() {
         closed = true;
+        probes.close();
         local.close();
         links.close();
         server.close();

@@ -25,6 +25,7 @@ import io.cyxcloud.server.machine.disk.RunDirectory;
 import io.cyxcloud.server.machine.disk.ServerInfo;
 import io.cyxcloud.server.machine.log.ForeignReplicas;
 import io.cyxcloud.server.machine.log.LogReplicas;
+import io.cyxcloud.server.machine.peer.PeerProbes;
 import io.cyxcloud.server.machine.peer.PeerService;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.process.StartupWatch;
@@ -80,6 +81,7 @@ public final class Machine implements AutoCloseable {
     private volatile @Nullable LogReplicas logReplicas;
     private @Nullable ProcessContext context;
     private int disklessRounds;
+    private volatile Supplier<List<String>> linkProblems = List::of;
 
     /**
      * Validates and locks the disks, founds or joins a cluster if they are new, and formats them.
@@ -156,6 +158,8 @@ public final class Machine implements AutoCloseable {
         PeerService peers = connectToPeers();
         CyxConfig shared = plan.shared().load();
         LogReplicas replicas = startLog(shared, peers);
+        PeerProbes probes = peers.probes();
+        replicas.follow(probes);
         logReplicas = replicas;
         var _ = parts.<AutoCloseable>add(this::stopRoles);
         LocalRoles process = logUsers.add(new LocalRoles("server", shared, startup, onFailure));
@@ -175,11 +179,18 @@ public final class Machine implements AutoCloseable {
         MachineRoles started =
                 logUsers.add(
                         new MachineRoles(
-                                plan, files.disks(), files.roster(), connected, onFailure));
+                                plan,
+                                files.disks(),
+                                files.roster(),
+                                connected,
+                                probes,
+                                replicas::isCaughtUp,
+                                onFailure));
         context = connected;
         roles = started;
         files.roster().listen(_ -> started.update());
         files.disks().listen(started);
+        probes.listen(started::update);
         started.update();
         departure.attach(new Parts(started, replicas, connected));
         startup.await(() -> retireNodes(connected));
@@ -280,6 +291,7 @@ public final class Machine implements AutoCloseable {
             findings.addAll(replicas.problems());
             replicas.pending().filter(one -> !findings.contains(one)).ifPresent(findings::add);
         }
+        findings.addAll(linkProblems.get());
         return findings;
     }
 
@@ -317,6 +329,7 @@ public final class Machine implements AutoCloseable {
         } catch (OperatorException e) {
             report.accept("Warning: the earlier root credentials stay valid: " + e.getMessage());
         }
+        linkProblems = peers::problems;
         return peers;
     }
 
@@ -360,6 +373,7 @@ public final class Machine implements AutoCloseable {
         MachineRoles running = roles;
         if (running != null) {
             running.checkNodes();
+            running.checkRejoined();
         }
         disklessRounds =
                 files.disks().healthy().isEmpty() && !files.disks().hasStalled()

@@ -2,7 +2,9 @@ package io.cyxcloud.server.machine.run;
 
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.store.BoundedRocksDb;
 import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.context.CloseableStack;
@@ -13,6 +15,9 @@ import io.cyxcloud.server.machine.core.Retirement;
 import io.cyxcloud.server.machine.disk.Disk;
 import io.cyxcloud.server.machine.disk.DiskSet;
 import io.cyxcloud.server.machine.disk.RosterStore;
+import io.cyxcloud.server.machine.log.core.LogLayout;
+import io.cyxcloud.server.machine.peer.PeerProbes;
+import io.cyxcloud.server.metrics.HealthChecks;
 import io.cyxcloud.server.process.StartupWatch;
 import io.cyxcloud.server.roles.NodeRole;
 import io.cyxcloud.server.roles.RoleKind;
@@ -23,8 +28,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,23 +41,32 @@ import org.slf4j.LoggerFactory;
  * and repair on one of them, and the roles that need no disk. Thread-safe.
  *
  * <p>Metadata and the nodes start together. The gateway follows once its writes can use every local
- * disk. The other roles start after {@link #awaitWritable}, because a PUT does not need them.
+ * disk. The other roles start after {@link #awaitWritable}, because a PUT does not need them. An
+ * excluded machine runs only the roles that need no disk.
  */
 final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MachineRoles.class);
     private static final Duration UNWRITABLE_CHECK_PERIOD = Duration.ofMillis(500);
     private static final Duration STOP_STAGE_TIMEOUT = Duration.ofSeconds(7);
+    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(4);
     private static final Duration STATE_MOVE_TIMEOUT = Duration.ofSeconds(20);
+
+    /** After an exclusion, a role's last run holds its files until its Kafka calls time out. */
+    private static final Duration RETURN_TIMEOUT = Duration.ofMinutes(3);
 
     private final MachinePlan plan;
     private final DiskSet disks;
     private final RosterStore roster;
     private final ProcessContext context;
     private final Consumer<String> onFailure;
+    private final PeerProbes probes;
+    private final BooleanSupplier isLogCaughtUp;
     private final StateDisk stateDisk;
     private final Map<Integer, RoleKeeper> nodes = new TreeMap<>();
     private final RoleSet roles = new RoleSet(RoleKeeper.Policy.UNATTENDED);
     private volatile Optional<String> gatewayPending = Optional.empty();
+    private volatile boolean hasRejoined;
+    private boolean isExcluded;
     private boolean closed;
     private boolean startsAll;
 
@@ -60,24 +76,39 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
             DiskSet disks,
             RosterStore roster,
             ProcessContext context,
+            PeerProbes probes,
+            BooleanSupplier isLogCaughtUp,
             Consumer<String> onFailure) {
         this.plan = plan;
         this.disks = disks;
         this.roster = roster;
         this.context = context;
+        this.probes = probes;
+        this.isLogCaughtUp = isLogCaughtUp;
         this.onFailure = onFailure;
         this.stateDisk = new StateDisk(disks.healthy());
         context.expectLocalMetadata();
         context.healthChecks().expect(RoleKind.GATEWAY.command());
+        var _ = context.healthChecks().register(HealthChecks.NETWORK, probes::ownProblem);
+        var _ = context.healthChecks().register(HealthChecks.REJOIN, this::rejoinProblem);
     }
 
-    /** Starts and stops roles after a change of the disks or the roster. Does not wait. */
+    /**
+     * Starts and stops roles after a change of the disks, the roster or the links. Does not wait.
+     */
     synchronized void update() {
         if (closed) {
             return;
         }
-        List<Disk> healthy = disks.healthy();
-        Optional<Disk> state = stateDisk.choose(healthy);
+        if (isExcluded) {
+            roles.retryFor(RETURN_TIMEOUT);
+        }
+        isExcluded = probes.isExcluded();
+        if (isExcluded) {
+            hasRejoined = false;
+        }
+        List<Disk> healthy = isExcluded ? List.of() : disks.healthy();
+        Optional<Disk> state = stateDisk.choose(disks.healthy()).filter(_ -> !isExcluded);
         int standbys = plan.standbys();
         keeper(RoleKind.PLACEMENT)
                 .want(
@@ -86,7 +117,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                                                 RoleKind.PLACEMENT,
                                                 disk,
                                                 List.of(disk, standbys),
-                                                () -> plan.placement(disk, standbys)))
+                                                () -> afterLog(plan.placement(disk, standbys))))
                                 .orElse(null));
         nodes.forEach((number, node) -> {
             if (healthy.stream().noneMatch(disk -> disk.number() == number)) {
@@ -111,7 +142,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                                                     RoleKind.REPAIR,
                                                     disk,
                                                     disk,
-                                                    () -> plan.repair(disk)))
+                                                    () -> afterLog(plan.repair(disk))))
                                     .orElse(null));
             plan.optionalRoles()
                     .forEach(
@@ -142,6 +173,41 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                         .ifPresent(reason -> disks.reportFailure(disk, reason));
             }
         }
+    }
+
+    /** Notes when this machine does its full share again, so that another one may stop. */
+    synchronized void checkRejoined() {
+        // A running node has opened the cluster map, so reading it does not block.
+        hasRejoined =
+                hasRejoined
+                        || (Stream.of(RoleKind.PLACEMENT, RoleKind.REPAIR, RoleKind.CONSOLE)
+                                        .allMatch(kind -> keeper(kind).isRunning())
+                                && context.healthChecks()
+                                        .problemNow(RoleKind.PLACEMENT.command())
+                                        .isEmpty()
+                                && isLogCaughtUp.getAsBoolean()
+                                && disks.healthy().stream()
+                                        .allMatch(disk -> isNodeRunning(disk) && !isSilent(disk)));
+    }
+
+    private Optional<String> rejoinProblem() {
+        return hasRejoined || !hasFailover()
+                ? Optional.empty()
+                : Optional.of("its log replica, metadata or disks are catching up");
+    }
+
+    /** Returns whether the other machines can serve without this one. */
+    private boolean hasFailover() {
+        return roster.current().members().size() >= LogLayout.REPLICAS_MAX;
+    }
+
+    /** Delays a role that takes partitions from other machines until the log has caught up. */
+    private CyxConfig afterLog(CyxConfig config) throws InterruptedException {
+        await(() ->
+                !hasFailover() || isLogCaughtUp.getAsBoolean()
+                        ? Optional.empty()
+                        : Optional.of("the log replica is catching up"));
+        return config;
     }
 
     /**
@@ -232,6 +298,15 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                 });
     }
 
+    private boolean isSilent(Disk disk) {
+        return context.cluster()
+                .map()
+                .node(disk.name().node())
+                .map(node ->
+                        node.health() == NodeHealth.SUSPECTED || node.health() == NodeHealth.FAILED)
+                .orElse(true);
+    }
+
     private boolean isInClusterMap(Disk disk) {
         return context.cluster().map().node(disk.name().node()).isPresent();
     }
@@ -242,7 +317,8 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     }
 
     /**
-     * Describes a role with stores on a disk. Its successor does not wait for a disk that hangs.
+     * Describes a role with stores on a disk. Its successor does not wait for a disk that hangs or
+     * a broker that is unreachable.
      */
     private RoleKeeper.Wanted stateful(
             RoleKind kind, Disk disk, Object key, Callable<CyxConfig> config) {
@@ -252,7 +328,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                     DataFormat.valueOf(kind.name()).restore(disk.state().resolve(kind.command()));
                     CloseableStack role = (CloseableStack) plain.start().call();
                     return () -> {
-                        if (disks.isStalled(disk)) {
+                        if (disks.isStalled(disk) || probes.isExcluded()) {
                             role.abandon();
                         }
                         role.close();
@@ -282,11 +358,25 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     /** Stops the roles that use metadata and nodes, and then those. */
     @Override
     public void close() {
+        boolean handsOver;
         synchronized (this) {
+            handsOver = !closed && hasRejoined && hasFailover();
             closed = true;
         }
         Predicate<RoleKind> isStore = kind -> kind == RoleKind.NODE || kind == RoleKind.PLACEMENT;
         roles.stop(isStore.negate(), STOP_STAGE_TIMEOUT);
         roles.stop(isStore, STOP_STAGE_TIMEOUT);
+        if (handsOver) {
+            awaitNewOwners();
+        }
+    }
+
+    /** The log replica stops next. That would restart a rebalance that it coordinates. */
+    private void awaitNewOwners() {
+        try {
+            context.awaitMetadataOwners(HANDOVER_TIMEOUT);
+        } catch (MetadataUnavailableException | LogUnavailableException e) {
+            LOG.info("stopping before the other machines serve all metadata: {}", e.getMessage());
+        }
     }
 }

@@ -52,6 +52,7 @@ final class RoleKeeper {
     private @Nullable Thread thread;
     private boolean isStarting;
     private boolean isRunning;
+    private volatile long retryUntilNs = System.nanoTime();
     private @Nullable Exception startFailure;
 
     /** Belongs to the thread, of which there is at most one at a time. */
@@ -103,6 +104,11 @@ final class RoleKeeper {
                         : new IllegalStateException(name + " was stopped while it started");
             }
         }
+    }
+
+    /** Does not give up on a start for this long, whatever the policy's limit. */
+    void retryFor(Duration time) {
+        retryUntilNs = System.nanoTime() + time.toNanos();
     }
 
     /** Returns whether the role has started as it is wanted now. */
@@ -165,7 +171,8 @@ final class RoleKeeper {
                 role = target.start().call();
                 return null;
             } catch (Exception e) {
-                if (attempt == policy.attemptsMax() || !isCurrent(current)) {
+                if ((attempt >= policy.attemptsMax() && System.nanoTime() - retryUntilNs >= 0)
+                        || !isCurrent(current)) {
                     return e;
                 }
                 LOG.warn("failed to start {}, retrying: {}", name, e.toString());

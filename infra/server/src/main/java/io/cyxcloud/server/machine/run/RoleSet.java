@@ -23,6 +23,11 @@ final class RoleSet {
         return keepers.computeIfAbsent(new Role(kind, name), _ -> new RoleKeeper(name, policy));
     }
 
+    /** See {@link RoleKeeper#retryFor}. */
+    void retryFor(Duration time) {
+        keepers.values().forEach(role -> role.retryFor(time));
+    }
+
     /** Stops the roles of some kinds in parallel, and waits for at most the timeout in total. */
     void stop(Predicate<RoleKind> kinds, Duration timeout) {
         List<RoleKeeper> stopping =

@@ -9,6 +9,7 @@ import io.cyxcloud.ingest.keys.KeySet;
 import io.cyxcloud.server.machine.core.MachineEntry;
 import io.cyxcloud.server.machine.core.MachineState;
 import io.cyxcloud.server.machine.peer.core.Ballot;
+import io.cyxcloud.server.machine.peer.core.LinkReport;
 import io.cyxcloud.server.machine.peer.core.Revision;
 import io.cyxcloud.server.machine.peer.core.SharedState;
 import io.cyxcloud.server.pki.CertificateAuthority;
@@ -24,6 +25,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +72,22 @@ class PeerServiceTest {
         RootCredentials root = new RootCredentials("new-access", "new-secret");
         third.service().setRootCredentials(root);
         assertThat(RootCredentials.read(first.run().credentials())).isEqualTo(root);
+    }
+
+    @Test
+    void probesNameAStoppedMachineUntilItReturns() throws Exception {
+        second.join(first.found().invite());
+        PeerProbes probes = first.service().probes();
+        probes.setVote(() -> LinkReport.Vote.LEADER);
+        await().atMost(BOUND).until(() -> first.store().current().equals(second.store().current()));
+        second.close();
+        await().atMost(BOUND)
+                .until(
+                        probes::ownProblem,
+                        Optional.of("machine m2 is unreachable from m1")::equals);
+        second.restart();
+        await().atMost(BOUND)
+                .until(() -> first.service().problems().isEmpty() && probes.ownProblem().isEmpty());
     }
 
     @Test

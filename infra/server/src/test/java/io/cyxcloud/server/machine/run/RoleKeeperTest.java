@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,6 +63,20 @@ class RoleKeeperTest {
             assertThat(events.take()).isEqualTo(event);
         }
         assertThat(keeper.isRunning()).isFalse();
+    }
+
+    @Test
+    void retriesBeyondItsLimitWhenAskedTo() throws Exception {
+        CountDownLatch locked = new CountDownLatch(5);
+        keeper.retryFor(Duration.ofDays(1));
+        keeper.start(() -> {
+            locked.countDown();
+            if (locked.getCount() > 0) {
+                throw new IOException("locked");
+            }
+            return () -> {};
+        });
+        assertThat(keeper.isRunning()).isTrue();
     }
 
     @Test

@@ -132,6 +132,11 @@ public final class LogLayout {
                 .min(Comparator.naturalOrder());
     }
 
+    /** Returns whether these are three voters on three machines. */
+    public static boolean survivesMachineLoss(Set<Integer> voters) {
+        return voters.size() == REPLICAS_MAX && machineCount(voters) == REPLICAS_MAX;
+    }
+
     static long machineCount(Collection<Integer> ids) {
         return ids.stream().map(BrokerIds::machine).distinct().count();
     }

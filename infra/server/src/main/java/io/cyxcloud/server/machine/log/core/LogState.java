@@ -79,6 +79,13 @@ public record LogState(Map<Integer, Broker> brokers, Set<Integer> voters, List<T
         return partitions().anyMatch(partition -> partition.replicas().contains(id));
     }
 
+    /** Returns whether a broker is in sync for each of its partitions that has a leader. */
+    public boolean isCaughtUp(int id) {
+        return partitions()
+                .filter(one -> one.hasLeader() && one.original().contains(id))
+                .allMatch(one -> one.inSync().contains(id));
+    }
+
     /** Returns whether a broker votes or holds a partition. */
     public boolean isInUse(int id) {
         return voters.contains(id) || holdsPartitions(id);

@@ -1,0 +1,217 @@
+package io.cyxcloud.server.machine.peer;
+
+import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.core.MachineEntry;
+import io.cyxcloud.server.machine.disk.RosterStore;
+import io.cyxcloud.server.machine.peer.PeerCall.Probe;
+import io.cyxcloud.server.machine.peer.PeerClient.Target;
+import io.cyxcloud.server.machine.peer.core.Connectivity;
+import io.cyxcloud.server.machine.peer.core.LinkReport.Vote;
+import io.cyxcloud.server.process.SocketDeadlines;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Feeds {@link Connectivity}. It probes each machine over a lasting TLS connection. It also sends
+ * numbered datagrams to the same port, because over TCP, packet loss looks like a busy peer.
+ *
+ * <p>Thread-safe. Nothing here waits for a data disk. The threads are platform threads, because
+ * requests or a hung disk can occupy all carriers of virtual threads.
+ */
+public final class PeerProbes {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerProbes.class);
+
+    /** A new connection finds a repaired link sooner than TCP's growing retransmission timeout. */
+    private static final int RESPONSE_MS_MAX = 5_000;
+
+    /** The sender's token and a sequence number. */
+    private static final int DATAGRAM_BYTES = 2 * Long.BYTES;
+
+    private static final int DATAGRAMS_PER_TICK_MAX = 4_096;
+
+    private final RosterStore roster;
+    private final PeerClient client;
+    private final DatagramChannel datagrams = DatagramChannel.open();
+    private final long token = new SecureRandom().nextLong();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile Supplier<Vote> vote = () -> Vote.NONE;
+
+    // Guarded by this.
+    private final Connectivity connectivity;
+    private final Map<Long, Integer> machinesByToken = new HashMap<>();
+
+    PeerProbes(RosterStore roster, PeerClient client) throws IOException {
+        this.roster = roster;
+        this.client = client;
+        this.connectivity = new Connectivity(roster.identity().number());
+    }
+
+    /** Sets the source of this machine's part in the log's quorum. It must not block. */
+    public void setVote(Supplier<Vote> source) {
+        vote = source;
+    }
+
+    /** Calls a listener, on a new thread, after each change of {@link #isExcluded}. */
+    public void listen(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    /** Returns whether this machine must leave its work to the others. */
+    public synchronized boolean isExcluded() {
+        return connectivity.isExcluded();
+    }
+
+    /** Returns why the network keeps this machine from serving, if it does. */
+    public synchronized Optional<String> ownProblem() {
+        return connectivity.isExcluded() || connectivity.isCutOff()
+                ? Optional.of(String.join("; ", problems()))
+                : Optional.empty();
+    }
+
+    synchronized List<String> problems() {
+        return connectivity.problems();
+    }
+
+    void start(InetSocketAddress address) {
+        try {
+            datagrams.configureBlocking(false);
+            datagrams.bind(address);
+        } catch (IOException e) {
+            LOG.warn("cannot measure packet loss on UDP {}: {}", address, e.toString());
+        }
+        Thread.ofPlatform().daemon().name("peer-ticks").start(this::run);
+    }
+
+    synchronized Probe respond(Probe request) {
+        machinesByToken.values().remove(request.machine());
+        machinesByToken.put(request.token(), request.machine());
+        connectivity.onRequest(request.machine(), request.reports());
+        return ownProbe();
+    }
+
+    void close() {
+        closed.countDown();
+        SocketDeadlines.closeQuietly(datagrams);
+    }
+
+    private synchronized Probe ownProbe() {
+        return new Probe(roster.identity().number(), token, connectivity.reports());
+    }
+
+    private void run() {
+        Set<Integer> probed = new HashSet<>();
+        List<String> logged = List.of();
+        long sequence = 0;
+        do {
+            Map<Integer, Target> peers = peers();
+            for (int peer : peers.keySet()) {
+                if (probed.add(peer)) {
+                    Thread.ofPlatform()
+                            .daemon()
+                            .name("peer-probe-m" + peer)
+                            .start(() -> probe(peer));
+                }
+            }
+            for (Target peer : peers.values()) {
+                sendBurst(peer, sequence);
+            }
+            sequence += Connectivity.BURST_SIZE;
+            if (tick(peers.keySet(), vote.get())) {
+                listeners.forEach(Thread.ofPlatform().daemon().name("peer-exclusion")::start);
+            }
+            List<String> problems = problems();
+            if (!problems.equals(logged)) {
+                LOG.info("{}", problems.isEmpty() ? "all links work" : String.join("; ", problems));
+                logged = problems;
+            }
+        } while (pause());
+    }
+
+    /** Returns whether this machine has stepped aside or returned. */
+    private synchronized boolean tick(Set<Integer> peers, Vote ownVote) {
+        ByteBuffer datagram = ByteBuffer.allocate(DATAGRAM_BYTES);
+        try {
+            for (int i = 0;
+                    i < DATAGRAMS_PER_TICK_MAX && datagrams.receive(datagram.clear()) != null;
+                    i++) {
+                Integer sender = machinesByToken.get(datagram.getLong(0));
+                if (sender != null && !datagram.hasRemaining()) {
+                    connectivity.onDatagram(sender, datagram.getLong(Long.BYTES));
+                }
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot receive datagrams", e);
+        }
+        boolean wasExcluded = connectivity.isExcluded();
+        connectivity.tick(peers, ownVote);
+        return connectivity.isExcluded() != wasExcluded;
+    }
+
+    private void sendBurst(Target peer, long firstSequence) {
+        ByteBuffer datagram = ByteBuffer.allocate(DATAGRAM_BYTES);
+        for (int i = 0; i < Connectivity.BURST_SIZE; i++) {
+            try {
+                datagram.clear().putLong(token).putLong(firstSequence + i).flip();
+                var _ = datagrams.send(datagram, peer.address());
+            } catch (IOException | UnsupportedAddressTypeException _) {
+                // The receiver counts it as lost.
+            }
+        }
+    }
+
+    private void probe(int peer) {
+        for (Target target = peers().get(peer);
+                target != null;
+                target = pause() ? peers().get(peer) : null) {
+            try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+                socket.setSoTimeout(RESPONSE_MS_MAX);
+                Socket tls = client.connect(socket, target);
+                do {
+                    Probe response = PeerClient.exchange(tls, PeerCall.PROBE, ownProbe());
+                    synchronized (this) {
+                        connectivity.onResponse(peer, response.reports());
+                    }
+                } while (pause() && peers().containsKey(peer));
+            } catch (IOException | OperatorException e) {
+                LOG.debug("cannot probe m{}: {}", peer, e.toString());
+            }
+        }
+    }
+
+    /** Returns the other members. One without disks has yet to start. */
+    private Map<Integer, Target> peers() {
+        return roster.current().members().stream()
+                .filter(one -> one.number() != roster.identity().number() && !one.disks().isEmpty())
+                .collect(Collectors.toMap(MachineEntry::number, Target::of));
+    }
+
+    /** Waits for one tick, and returns whether to go on. */
+    private boolean pause() {
+        try {
+            return !closed.await(Connectivity.TICK_MS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}
