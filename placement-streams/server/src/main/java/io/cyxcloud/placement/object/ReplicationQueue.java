@@ -50,13 +50,13 @@ record ReplicationQueue(Rows rows) {
     private static Map<Long, Waiting> waiting(ObjectState state) {
         Map<Long, Waiting> found = new TreeMap<>();
         for (VersionRow row : state.versions()) {
-            ReplicationStatus status = ReplicationState.orNone(row.replication()).status();
-            if (status == ReplicationStatus.PENDING || status == ReplicationStatus.FAILED) {
+            ReplicationState replication = ReplicationState.orNone(row.replication());
+            if (replication.isQueued()) {
                 found.put(
                         row.sequence(),
                         new Waiting(
                                 row instanceof ObjectRow object ? object.version().sizeBytes() : 0,
-                                status == ReplicationStatus.FAILED));
+                                replication.status() == ReplicationStatus.FAILED));
             }
         }
         return found;
