@@ -158,6 +158,11 @@ public final class AuthorizedBucket {
                 : one;
     }
 
+    /** Returns whether {@link #authorizeFound} has permissions to evaluate. */
+    public boolean awaitsLookup() {
+        return required.stream().anyMatch(RequiredPermission::afterLookup);
+    }
+
     /**
      * Evaluates the deferred permissions against the object or upload that was looked up.
      *

@@ -36,6 +36,16 @@ final class BucketModes {
                     Operation.LIST_PARTS,
                     Operation.ABORT_MULTIPART_UPLOAD);
 
+    /** These writes pull the key themselves, once their body or copy source is authorized. */
+    private static final Set<Operation> PULLS_LATER =
+            EnumSet.of(
+                    Operation.PUT_OBJECT,
+                    Operation.COPY_OBJECT,
+                    Operation.DELETE_OBJECT,
+                    Operation.OBJECT_TAGGING,
+                    Operation.OBJECT_RETENTION,
+                    Operation.OBJECT_LEGAL_HOLD);
+
     private BucketModes() {}
 
     /** Prepares an authorized request to an existing bucket, or throws an S3 error. */
@@ -65,9 +75,11 @@ final class BucketModes {
                         "Versions cannot be listed until the bucket's migration has copied them all.");
             }
         } else if (key != null
+                && operation != Operation.GET_PART
+                && (isRead || !PULLS_LATER.contains(operation))
                 && (!WITHOUT_PULL.contains(operation)
                         || (isRead && call.query().has("partNumber")))) {
-            ReadThrough.of(call).ifPresent(source -> source.pull(key));
+            ReadThrough.pull(call);
         }
     }
 }

@@ -35,7 +35,7 @@ public final class CopySupport {
     /** Looks up the source object and checks the copy preconditions. */
     public static VersionParameter.Found find(S3Call call, CopySource source) {
         AuthorizedBucket bucket = call.sourceBucket(source);
-        ReadThrough.of(call, bucket).ifPresent(migration -> migration.pull(source.key()));
+        ReadThrough.pull(call, bucket, source.key(), source.version());
         VersionParameter.Found found = lookup(call, bucket.id(), source);
         ObjectVersion version = found.row().version();
         bucket.authorizeFound(version.acl(), version.tags());

@@ -68,7 +68,7 @@ public final class ObjectReads {
             return VersionParameter.toFound(call.key(), null, source.find(call.key()));
         }
         if (source != null) {
-            source.pull(call.key());
+            ReadThrough.pull(call);
         }
         return VersionParameter.find(call, call.bucket(), call.key(), version);
     }

@@ -9,17 +9,21 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.ingest.api.BodySink;
 import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.auth.AuthorizedBucket;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects a bucket to the source of its migration. The source decides about a key until a client
@@ -78,6 +82,40 @@ public interface ReadThrough {
         return isMigration(call) || bucket.isSnapshot()
                 ? Optional.empty()
                 : call.backend().readThrough().source(call.backend().metadata(), bucket.row());
+    }
+
+    /** Pulls the request's own key. */
+    static void pull(S3Call call) {
+        if (of(call).isPresent()) {
+            pull(
+                    call,
+                    Objects.requireNonNull(call.target()),
+                    call.key(),
+                    VersionParameter.of(call.query()));
+        }
+    }
+
+    /**
+     * Copies a key that a request is about to look up, or throws AccessDenied. Permissions that
+     * depend on the object are evaluated first, on the named version if it is here, or else on the
+     * source's current object. A missing object counts as private and untagged.
+     */
+    static void pull(
+            S3Call call, AuthorizedBucket bucket, String key, @Nullable VersionName version) {
+        Metadata metadata = call.backend().metadata();
+        Source source = of(call, bucket).orElse(null);
+        if (source == null || metadata.isClaimed(bucket.id(), key)) {
+            return;
+        }
+        if (bucket.awaitsLookup() && (call.isAnonymous() || !call.caller().root())) {
+            ObjectRow named =
+                    version == null ? null : metadata.find(bucket.id(), key, version).row();
+            ObjectRow row = named == null ? source.find(key).row() : named;
+            bucket.authorizeFound(
+                    row == null ? null : row.version().acl(),
+                    row == null ? Map.of() : row.version().tags());
+        }
+        source.pull(key);
     }
 
     /** Returns whether a migration sent the request, or throws if its header is not acceptable. */

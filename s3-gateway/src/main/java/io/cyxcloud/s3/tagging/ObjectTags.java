@@ -7,6 +7,7 @@ import io.cyxcloud.s3.object.ObjectReads;
 import io.cyxcloud.s3.protocol.core.ObjectNames;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.OperationHandler;
+import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.S3ErrorMapper;
@@ -41,6 +42,7 @@ public final class ObjectTags implements OperationHandler {
     private static Reply set(S3Call call, Map<String, String> tags, int status) {
         Backend backend = call.backend();
         VersionName version = VersionParameter.of(call.query());
+        ReadThrough.pull(call);
         ObjectRow tagged = backend.metadata().find(call.bucket(), call.key(), version).row();
         if (tagged != null) {
             call.authorizeFound(tagged.version());
