@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
@@ -31,8 +31,10 @@ import org.slf4j.LoggerFactory;
  * Changes the {@link SharedState}: the proposer of CASPaxos. A change is committed once a majority
  * of the machines, and every machine that responds, has stored it. Only then does a role see it.
  *
- * <p>A proposal is always derived from a committed state, whose machines vote on it, and it admits
- * at most one more. So the majorities of consecutive changes overlap. Blocking and thread-safe.
+ * <p>Each committed state names the voters that choose its successor, so competing proposals have
+ * the same voters. Machines are removed without a vote, and count as absent voters until a change
+ * records that. If they leave no majority, all remaining machines decide (D448). Blocking and
+ * thread-safe.
  */
 final class Agreement {
     private static final Logger LOG = LoggerFactory.getLogger(Agreement.class);
@@ -69,7 +71,7 @@ final class Agreement {
                 if (result.isPresent()) {
                     return result.get();
                 }
-                Thread.sleep(ThreadLocalRandom.current().nextInt(round * BACKOFF_STEP_MS));
+                local.host().backOff(round * BACKOFF_STEP_MS);
             }
             throw new IOException("other machines are changing the cluster at the same time");
         } finally {
@@ -77,26 +79,40 @@ final class Agreement {
         }
     }
 
+    /** Returns whether a vote is interrupted or a removal unrecorded. Any change settles both. */
+    boolean isUnsettled() {
+        Ledger ledger = local.ledger();
+        SharedState state = ledger.committed().state();
+        return ledger.hasPending() || !state.withRemovals(local.roster()).equals(state);
+    }
+
     /** Returns empty if another proposal came first. */
     private Optional<SharedState> runRound(UnaryOperator<SharedState> change, boolean everywhere)
             throws IOException {
         Ledger ledger = local.ledger();
         Revision base = ledger.committed();
-        List<Integer> voters = base.state().voters(local.roster());
-        Ballot ballot = new Ballot(highest.max(ledger.promised()).round() + 1, local.number());
+        List<Integer> voters = base.state().voters();
+        Ballot ballot =
+                new Ballot(
+                        base.ballot().sequence() + 1,
+                        highest.max(ledger.promised()).round() + 1,
+                        local.number());
 
         Map<Integer, Vote> promises = poll(voters, ballot, null);
         if (!local.ledger().committed().ballot().equals(base.ballot())
-                || !base.state().voters(local.roster()).equals(voters)
                 || !isUnanimous(promises, ballot)) {
             return Optional.empty();
         }
-        requireQuorum(voters, promises.keySet(), everywhere);
 
         // An interrupted proposal may already be in use somewhere, so it is completed first.
         Revision found = promises.values().stream().map(Vote::accepted).reduce(base, Revision::max);
+        List<Integer> members = members(voters, found.state());
+        requireQuorum(voters, members, promises.keySet(), everywhere);
         boolean isInterrupted = found.ballot().exceeds(base.ballot());
-        SharedState proposal = isInterrupted ? found.state() : change.apply(base.state());
+        SharedState proposal =
+                isInterrupted
+                        ? found.state()
+                        : change.apply(base.state()).withRemovals(local.roster());
         if (!isInterrupted && proposal.equals(base.state())) {
             return Optional.of(proposal);
         }
@@ -105,7 +121,7 @@ final class Agreement {
         if (!isUnanimous(acceptances, ballot)) {
             return Optional.empty();
         }
-        requireQuorum(voters, acceptances.keySet(), everywhere);
+        requireQuorum(voters, members, acceptances.keySet(), everywhere);
         commit(new Revision(ballot, proposal), acceptances.keySet());
         return isInterrupted ? Optional.empty() : Optional.of(proposal);
     }
@@ -114,7 +130,7 @@ final class Agreement {
     private Map<Integer, Vote> poll(
             List<Integer> voters, Ballot ballot, @Nullable SharedState proposal)
             throws IOException {
-        if (!voters.contains(local.number())) {
+        if (local.roster().members().stream().noneMatch(one -> one.number() == local.number())) {
             throw new OperatorException("this machine has been removed from the cluster");
         }
         VoteRequest request = new VoteRequest(local.gossip(), ballot, proposal);
@@ -149,32 +165,50 @@ final class Agreement {
                         .filter(one -> numbers.contains(one.number()))
                         .toList();
         var _ =
-                PeerClient.inParallel(
-                        others,
-                        machine -> {
-                            try {
-                                request.send(machine);
-                            } catch (IOException e) {
-                                LOG.debug("{} did not take part in a vote", machine.name(), e);
-                            }
-                            return machine;
-                        });
+                local.host()
+                        .inParallel(
+                                others,
+                                machine -> {
+                                    try {
+                                        request.send(machine);
+                                    } catch (IOException e) {
+                                        LOG.debug(
+                                                "{} did not take part in a vote",
+                                                machine.name(),
+                                                e);
+                                    }
+                                    return machine;
+                                });
     }
 
     private static boolean isUnanimous(Map<Integer, Vote> votes, Ballot ballot) {
         return votes.values().stream().allMatch(vote -> vote.promised().equals(ballot));
     }
 
-    private static void requireQuorum(List<Integer> voters, Set<Integer> voted, boolean everywhere)
+    /**
+     * Returns the machines that may hold a change. After a crash, the roster can have more than the
+     * voters. The one that an interrupted proposal admits is omitted, because it cannot start yet.
+     */
+    private List<Integer> members(List<Integer> voters, SharedState found) {
+        List<UUID> admitted = found.admissions().stream().map(one -> one.machine().id()).toList();
+        return local.roster().members().stream()
+                .filter(one -> voters.contains(one.number()) || !admitted.contains(one.id()))
+                .map(MachineEntry::number)
+                .toList();
+    }
+
+    private static void requireQuorum(
+            List<Integer> voters, List<Integer> members, Set<Integer> voted, boolean everywhere)
             throws IOException {
-        int needed = everywhere ? voters.size() : voters.size() / 2 + 1;
-        if (voted.size() < needed) {
+        int majority = voters.size() / 2 + 1;
+        if (!voted.containsAll(members) && (everywhere || voted.size() < majority)) {
+            int needed = everywhere ? members.size() : Math.min(majority, members.size());
             throw new IOException(
                     "this change needs %d of the %d machines, but there is no response from %s. Start them, or see 'cyxcloud machine remove --help' for a lost machine"
                             .formatted(
                                     needed,
-                                    voters.size(),
-                                    voters.stream()
+                                    members.size(),
+                                    members.stream()
                                             .filter(number -> !voted.contains(number))
                                             .map(number -> "m" + number)
                                             .collect(Collectors.joining(", "))));

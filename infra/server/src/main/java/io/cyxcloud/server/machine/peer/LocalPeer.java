@@ -17,27 +17,33 @@ import java.util.function.UnaryOperator;
 
 /** This machine's side of exchanges and votes. Blocking and thread-safe. */
 final class LocalPeer {
-    private final RosterStore roster;
-    private final SharedFiles files;
-    private final PeerClient client;
+    private final int number;
+    private final PeerHost host;
     private volatile boolean closed;
 
     LocalPeer(RosterStore roster, SharedFiles files, PeerClient client) {
-        this.roster = roster;
-        this.files = files;
-        this.client = client;
+        this(roster.identity().number(), new PeerHost.Real(roster, files, client));
+    }
+
+    LocalPeer(int number, PeerHost host) {
+        this.number = number;
+        this.host = host;
+    }
+
+    PeerHost host() {
+        return host;
     }
 
     int number() {
-        return roster.identity().number();
+        return number;
     }
 
     Roster roster() {
-        return roster.current();
+        return host.roster();
     }
 
     Ledger ledger() {
-        return files.ledger();
+        return host.ledger();
     }
 
     Gossip gossip() {
@@ -47,8 +53,8 @@ final class LocalPeer {
     /** Stores another machine's knowledge, and returns the combined knowledge. */
     synchronized Gossip merge(Gossip other) throws IOException {
         requireOpen();
-        var _ = roster.update(own -> other.committed().state().addTo(own.merge(other.roster())));
-        var _ = files.update(ledger -> ledger.learn(other.committed()));
+        host.updateRoster(own -> other.committed().state().addTo(own.merge(other.roster())));
+        var _ = host.updateLedger(ledger -> ledger.learn(other.committed()));
         return gossip();
     }
 
@@ -57,7 +63,7 @@ final class LocalPeer {
         var _ = merge(request.gossip());
         SharedState proposal = request.proposal();
         Ledger voted =
-                files.update(ledger ->
+                host.updateLedger(ledger ->
                         proposal == null
                                 ? ledger.promise(request.ballot())
                                 : ledger.accept(new Revision(request.ballot(), proposal)));
@@ -76,7 +82,7 @@ final class LocalPeer {
     <Q, R> R call(Target target, PeerCall<Q, R> call, Q request) throws IOException {
         requireOpen();
         try {
-            return client.call(target, call, request, PeerClient.LOCAL_WORK);
+            return host.call(target, call, request);
         } catch (PeerClient.RemovedException e) {
             // Two survivors of --resume have removed each other; neither must stop the other.
             if (!call.equals(PeerCall.DISMISS)) {
@@ -94,10 +100,10 @@ final class LocalPeer {
 
     synchronized void updateSelf(UnaryOperator<MachineEntry> change) throws IOException {
         requireOpen();
-        roster.updateSelf(change);
+        host.updateRoster(roster -> roster.withMachine(number, change));
     }
 
-    synchronized void restoreRunDirectory() throws IOException {
+    synchronized void restoreRunDirectory(SharedFiles files) throws IOException {
         requireOpen();
         files.restoreRunDirectory();
     }

@@ -33,7 +33,7 @@ public final class PeerService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerService.class);
     private static final Duration RENEWAL_PERIOD = Duration.ofHours(1);
 
-    /** For the address, and for a vote whose proposer has stopped. */
+    /** For the address, a removal, and a vote whose proposer has stopped. */
     private static final Duration CHECK_PERIOD = Duration.ofSeconds(5);
 
     private final ServerConfig config;
@@ -191,8 +191,7 @@ public final class PeerService implements AutoCloseable {
                     config.address().isEmpty()
                             && (roster.current().members().size() > 1
                                     || !local.ledger().committed().state().invitations().isEmpty());
-            Duration pause =
-                    isWatching || local.ledger().hasPending() ? CHECK_PERIOD : RENEWAL_PERIOD;
+            Duration pause = isWatching || agreement.isUnsettled() ? CHECK_PERIOD : RENEWAL_PERIOD;
             try {
                 boolean isQuiet = !wakeups.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
                 var _ = wakeups.drainPermits();
@@ -205,7 +204,7 @@ public final class PeerService implements AutoCloseable {
                 }
                 if (System.nanoTime() - renewalNs >= 0) {
                     renewalNs = System.nanoTime() + RENEWAL_PERIOD.toNanos();
-                    local.restoreRunDirectory();
+                    local.restoreRunDirectory(files);
                 }
             } catch (InterruptedException e) {
                 return;
@@ -217,7 +216,7 @@ public final class PeerService implements AutoCloseable {
 
     /** Its proposer may have committed it, and used a key in it, just before it stopped. */
     private void completePendingVote() throws InterruptedException {
-        if (local.ledger().hasPending()) {
+        if (agreement.isUnsettled()) {
             try {
                 var _ = agreement.change(state -> state, false);
             } catch (IOException e) {

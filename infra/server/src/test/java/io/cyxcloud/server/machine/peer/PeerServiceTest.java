@@ -111,7 +111,9 @@ class PeerServiceTest {
         first.close();
         SharedState state = second.files().ledger().committed().state();
         SharedState proposal = state.edit(state.files(), Map.of(SharedState.KEY_FILE, "new"));
-        second.files().update(ledger -> ledger.accept(new Revision(new Ballot(99, 1), proposal)));
+        Ballot ballot =
+                new Ballot(second.files().ledger().committed().ballot().sequence() + 1, 99, 1);
+        second.files().update(ledger -> ledger.accept(new Revision(ballot, proposal)));
         assertThat(second.keys()).isNotEqualTo("new");
 
         second.store()
@@ -133,6 +135,8 @@ class PeerServiceTest {
         assertThat(first.departures).containsExactly("disk 2", "machine");
         first.admin().setState(second.store().self(), 1, MachineState.REMOVED);
         assertThat(first.fatal).succeedsWithin(BOUND).asString().contains("has been removed");
+        await().atMost(BOUND)
+                .until(() -> second.files().ledger().committed().state().removals().contains(1));
         assertThat(second.invite()).isNotEmpty();
         second.close();
         assertThatThrownBy(first::restart).hasMessageContaining("has been removed");

@@ -7,7 +7,7 @@ package io.cyxcloud.server.machine.peer.core;
  *
  * @param promised proposals with a lower ballot are rejected
  * @param accepted stored, but not used until it is committed
- * @param committed the newest revision that a majority is known to have accepted
+ * @param committed the newest revision that a quorum is known to have accepted
  */
 public record Ledger(Ballot promised, Revision accepted, Revision committed) {
     public Ledger {

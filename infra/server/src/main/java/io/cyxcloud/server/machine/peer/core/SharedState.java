@@ -25,9 +25,13 @@ import java.util.stream.IntStream;
  * @param files the text of the shared files, by relative path
  * @param invitations the unused join tokens
  * @param admissions every machine that ever joined, in order; the first machine has none
+ * @param removals the numbers of the machines that no longer count towards a majority
  */
 public record SharedState(
-        Map<String, String> files, List<Invitation> invitations, List<Admission> admissions) {
+        Map<String, String> files,
+        List<Invitation> invitations,
+        List<Admission> admissions,
+        List<Integer> removals) {
     public static final String AUTHORITY = "pki/ca.crt";
     public static final String AUTHORITY_KEY = "pki/ca.key";
     public static final String KEY_FILE = "keys/master.key";
@@ -78,18 +82,26 @@ public record SharedState(
         files = Collections.unmodifiableSortedMap(new TreeMap<>(files));
         invitations = List.copyOf(invitations);
         admissions = List.copyOf(admissions);
+        removals = List.copyOf(Objects.requireNonNullElse(removals, List.of())); // older ledgers
     }
 
     public static SharedState of(Map<String, String> files) {
-        return new SharedState(files, List.of(), List.of());
+        return new SharedState(files, List.of(), List.of(), List.of());
     }
 
     /** Returns the numbers of the machines that vote on the next change. */
-    public List<Integer> voters(Roster roster) {
+    public List<Integer> voters() {
         return IntStream.rangeClosed(FIRST_MACHINE, FIRST_MACHINE + admissions.size())
-                .filter(number -> !isRemoved(roster, number))
+                .filter(number -> !removals.contains(number))
                 .boxed()
                 .toList();
+    }
+
+    /** Takes the vote from the machines that a roster lists as removed. */
+    public SharedState withRemovals(Roster roster) {
+        List<Integer> all = new ArrayList<>(removals);
+        voters().stream().filter(number -> isRemoved(roster, number)).forEach(all::add);
+        return new SharedState(files, invitations, admissions, all);
     }
 
     /** Returns a roster that has every admitted machine. */
@@ -114,7 +126,7 @@ public record SharedState(
                             + " join tokens are unused: use one, or wait until one expires");
         }
         open.add(invitation);
-        return new SharedState(files, open, admissions);
+        return new SharedState(files, open, admissions, removals);
     }
 
     /**
@@ -153,7 +165,7 @@ public record SharedState(
         } else {
             admitted.add(new Admission(digest, entryFor(applicant)));
         }
-        return new SharedState(files, open, admitted);
+        return new SharedState(files, open, admitted, removals);
     }
 
     /**
@@ -182,7 +194,7 @@ public record SharedState(
                     "the shared files would exceed %,d bytes: destroy retired key versions first"
                             .formatted(FILE_CHARS_MAX));
         }
-        return new SharedState(next, invitations, admissions);
+        return new SharedState(next, invitations, admissions, removals);
     }
 
     /** Omits the files, which are secret. */
