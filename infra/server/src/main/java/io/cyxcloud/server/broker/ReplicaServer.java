@@ -164,8 +164,10 @@ public final class ReplicaServer {
         ExitContainment.enter(owner::failed);
         reserve.close();
         KafkaRaftClient<?> client = raft;
+        // After leaveQuorum, the broker would not learn of a handover, and would serve stale reads.
         boolean hasQuorum =
                 client != null
+                        && !client.isShuttingDown()
                         && client.isRunning()
                         && client.leaderAndEpoch().leaderId().isPresent();
         broker.shutdown(hasQuorum ? HANDOVER_MAX : Duration.ZERO);
