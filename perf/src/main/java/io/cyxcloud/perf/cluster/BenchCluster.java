@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -59,7 +58,8 @@ public final class BenchCluster implements AutoCloseable {
         this.config = cluster.configuration(REPAIR).load();
         this.context = ProcessContext.connect(cluster.operatorConfig().load(), true, _ -> {});
         this.statusReader =
-                ClusterStatusReader.open(cluster.operatorConfig().load(), COUNT_TIMEOUT);
+                new ClusterStatusReader(
+                        cluster.operatorConfig().load(), context.kafka(), COUNT_TIMEOUT, List::of);
     }
 
     /** Starts the cluster in an empty directory and returns once it accepts writes. */
@@ -156,7 +156,7 @@ public final class BenchCluster implements AutoCloseable {
         AtomicReference<@Nullable RedundancySummary> last = new AtomicReference<>();
         try {
             await(() -> {
-                RedundancySummary redundancy = statusReader.read().redundancy();
+                RedundancySummary redundancy = statusReader.read(COUNT_TIMEOUT).redundancy();
                 last.set(redundancy);
                 return redundancy != null
                         && redundancy.degradedCount() == count
@@ -196,10 +196,15 @@ public final class BenchCluster implements AutoCloseable {
         }
     }
 
+    /** A check that may block. */
+    public interface Condition {
+        boolean isMet() throws InterruptedException;
+    }
+
     /** Polls the condition, and throws {@link IllegalStateException} after five minutes. */
-    public static void await(BooleanSupplier condition) throws InterruptedException {
+    public static void await(Condition condition) throws InterruptedException {
         long endNs = System.nanoTime() + WAIT_TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
+        while (!condition.isMet()) {
             if (System.nanoTime() - endNs > 0) {
                 throw new IllegalStateException("condition not met within " + WAIT_TIMEOUT);
             }

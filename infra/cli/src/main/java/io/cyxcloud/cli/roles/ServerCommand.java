@@ -12,6 +12,7 @@ import io.cyxcloud.server.process.ClassArchive;
 import io.cyxcloud.server.process.IdleMemory;
 import io.cyxcloud.server.process.LogSetup;
 import io.cyxcloud.server.process.ShutdownSignal;
+import io.cyxcloud.server.status.ClusterStatusReader;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -132,9 +133,11 @@ public final class ServerCommand implements Callable<Integer> {
     private static void run(Machine machine, ShutdownSignal stop) throws Exception {
         printBanner(machine);
         KernelWarmup.postpone();
-        machine.start();
-        machine.protection().forEach(line -> print("  " + line));
         try (var _ = StatusCommand.serve(machine)) {
+            machine.start();
+            machine.status(ClusterStatusReader.PATIENCE)
+                    .summary()
+                    .forEach(line -> print("  " + line));
             runReady(machine, stop);
         }
     }

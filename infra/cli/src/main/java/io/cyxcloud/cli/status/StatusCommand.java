@@ -3,21 +3,25 @@ package io.cyxcloud.cli.status;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.status.StatusSocket.Output;
 import io.cyxcloud.events.log.LogUnavailableException;
-import io.cyxcloud.server.admin.AdminService;
 import io.cyxcloud.server.admin.api.AdminClient;
 import io.cyxcloud.server.admin.api.None;
 import io.cyxcloud.server.admin.cluster.ClusterApi;
-import io.cyxcloud.server.config.CyxConfig;
+import io.cyxcloud.server.admin.cluster.ClusterRoutes;
 import io.cyxcloud.server.error.OperatorException;
+import io.cyxcloud.server.machine.run.LocalServer;
 import io.cyxcloud.server.machine.run.Machine;
+import io.cyxcloud.server.status.ClusterStatusReader;
 import io.cyxcloud.server.status.StatusJson;
 import io.cyxcloud.server.status.StatusReport;
 import io.cyxcloud.server.status.core.HealthVerdict;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,6 +43,9 @@ import picocli.CommandLine.Spec;
 public final class StatusCommand implements Callable<Integer> {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
+    /** Exceeds {@link ClusterStatusReader#RESPONSE_TIME}, and leaves a second to start the JVM. */
+    private static final Duration SERVER_TIMEOUT = Duration.ofMillis(3_800);
+
     private static final String CLEAR = "\033[H\033[2J";
 
     @Option(names = "--json", description = "Print one JSON object, or one per line with --watch.")
@@ -51,12 +58,18 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
 
+    private @Nullable AdminClient client;
+
     /** Responds to this command on a server's machine, until the result is closed. */
     public static AutoCloseable serve(Machine machine) {
         try {
             return StatusSocket.serve(
                     machine.runDirectory().statusSocket(),
-                    json -> read(machine.operatorConfig().load(), json));
+                    json ->
+                            output(
+                                    ClusterRoutes.report(
+                                            machine.status(ClusterStatusReader.RESPONSE_TIME)),
+                                    json));
         } catch (IOException e) {
             LoggerFactory.getLogger(StatusCommand.class)
                     .info("'cyxcloud status' will connect to the brokers itself: {}", e.toString());
@@ -64,32 +77,44 @@ public final class StatusCommand implements Callable<Integer> {
         }
     }
 
-    private static Output read(CyxConfig config, boolean json)
-            throws IOException, InterruptedException {
-        try (AdminClient client = AdminService.local(config)) {
-            return read(client, json);
-        }
-    }
-
-    private static Output read(AdminClient client, boolean json)
-            throws IOException, InterruptedException {
-        ClusterApi.StatusText status = client.call(ClusterApi.STATUS_REPORT, None.VALUE);
+    private static Output output(ClusterApi.StatusText status, boolean json) {
         return new Output(status.exitStatus(), json ? status.status() + "\n" : status.report());
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         try {
-            Optional<Output> served = watch ? Optional.empty() : requestFromServer();
-            if (served.isEmpty()) {
-                return readCluster();
+            while (true) {
+                Output status = read();
+                print(watch && !json ? CLEAR + status.text() : status.text());
+                if (!watch || spec.commandLine().getOut().checkError()) {
+                    return status.exitStatus();
+                }
+                Thread.sleep(POLL_INTERVAL);
             }
-            print(served.get().text());
-            return served.get().exitStatus();
+        } finally {
+            if (client != null) {
+                client.close();
+                client = null;
+            }
+        }
+    }
+
+    private Output read() throws IOException, InterruptedException {
+        try {
+            Optional<Output> served = requestFromServer();
+            if (served.isPresent()) {
+                return served.get();
+            }
+            if (client == null) {
+                client = options.open("status");
+            }
+            return output(client.call(ClusterApi.STATUS_REPORT, None.VALUE), json);
         } catch (OperatorException | LogUnavailableException e) {
             HealthVerdict verdict = HealthVerdict.unreachable(String.valueOf(e.getMessage()));
-            print(json ? StatusJson.of(verdict) + "\n" : StatusReport.text(verdict));
-            return verdict.state().exitStatus();
+            return new Output(
+                    verdict.state().exitStatus(),
+                    json ? StatusJson.of(verdict) + "\n" : StatusReport.text(verdict));
         }
     }
 
@@ -97,24 +122,21 @@ public final class StatusCommand implements Callable<Integer> {
         if (options.remote().isPresent() || options.cluster().hasOverrides()) {
             return Optional.empty();
         }
-        return options.cluster()
-                .server()
-                .flatMap(server ->
-                        StatusSocket.request(
-                                server.run().statusSocket(), json, StatusSocket.GREETING_TIMEOUT));
+        return options.cluster().server().flatMap(this::request);
     }
 
-    private int readCluster() throws IOException, InterruptedException {
-        try (AdminClient client = options.open("status")) {
-            while (true) {
-                Output status = read(client, json);
-                print(watch && !json ? CLEAR + status.text() : status.text());
-                if (!watch || spec.commandLine().getOut().checkError()) {
-                    return status.exitStatus();
-                }
-                Thread.sleep(POLL_INTERVAL);
-            }
+    private Optional<Output> request(LocalServer server) {
+        Path socket = server.run().statusSocket();
+        if (!Files.exists(socket)) {
+            return Optional.empty();
         }
+        Optional<Output> output = StatusSocket.request(socket, json, SERVER_TIMEOUT);
+        if (output.isEmpty()) {
+            throw new OperatorException(
+                    "machine %s (process %d) does not respond: it is paused, overloaded or stopping"
+                            .formatted(server.info().machine().name(), server.info().pid()));
+        }
+        return output;
     }
 
     private void print(String text) {

@@ -17,21 +17,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.slf4j.LoggerFactory;
 
 /**
  * Lets {@code cyxcloud status} get its output from a running server, which has the Kafka and query
  * clients loaded already (D271). Only the permissions of the socket's directory restrict access.
- * The socket affects only speed: without a response, the command reads the cluster itself.
  *
- * <p>The server sends one byte when it is free, and the client one that selects JSON. The response
- * is the exit code and the output's length, 4 bytes each, and the output. One thread serves one
- * request at a time. Thread-safe.
+ * <p>The client sends one byte that selects JSON. The response is the exit code and the output's
+ * length, 4 bytes each, and the output. Each request has its own thread. Thread-safe.
  */
 final class StatusSocket implements AutoCloseable {
-    /** A server that is paused, or busy with another request, delays the command this long. */
-    static final Duration GREETING_TIMEOUT = Duration.ofSeconds(2);
-
+    private static final int REQUESTS_MAX = 32;
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(1);
     private static final int OUTPUT_BYTES_MAX = 16 << 20;
 
@@ -46,6 +43,7 @@ final class StatusSocket implements AutoCloseable {
     private final Path path;
     private final ServerSocketChannel listener;
     private final Thread thread;
+    private final Semaphore requests = new Semaphore(REQUESTS_MAX);
 
     private StatusSocket(Path path, ServerSocketChannel listener, Source source) {
         this.path = path;
@@ -66,16 +64,11 @@ final class StatusSocket implements AutoCloseable {
     }
 
     /** Returns the server's response, or empty if it gives none in time. */
-    static Optional<Output> request(Path path, boolean json, Duration greetingTimeout) {
+    static Optional<Output> request(Path path, boolean json, Duration timeout) {
         try (SocketChannel server = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            CompletableFuture<Boolean> greeted =
-                    SocketDeadlines.closeAfter(server, greetingTimeout);
+            CompletableFuture<Boolean> responded = SocketDeadlines.closeAfter(server, timeout);
             server.connect(UnixDomainSocketAddress.of(path));
             DataInputStream in = new DataInputStream(Channels.newInputStream(server));
-            var _ = in.readByte();
-            greeted.complete(true);
-            CompletableFuture<Boolean> responded =
-                    SocketDeadlines.closeAfter(server, RESPONSE_TIMEOUT);
             Channels.newOutputStream(server).write(json ? 1 : 0);
             int exitStatus = in.readInt();
             int size = in.readInt();
@@ -92,26 +85,30 @@ final class StatusSocket implements AutoCloseable {
     }
 
     private void run(Source source) {
-        while (true) {
-            SocketChannel accepted;
-            try {
-                accepted = listener.accept();
-            } catch (IOException e) {
-                SocketDeadlines.closeQuietly(listener); // later commands are refused at once
-                return;
+        try {
+            while (true) {
+                requests.acquire();
+                SocketChannel accepted = listener.accept();
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("status-request")
+                        .start(() -> handle(accepted, source));
             }
-            CompletableFuture<Boolean> finished =
-                    SocketDeadlines.closeAfter(accepted, RESPONSE_TIMEOUT);
-            try (accepted) {
-                respond(accepted, source);
-            } catch (IOException | RuntimeException e) {
-                // Not a field: the client would spend most of its time on setting up the logging.
-                LoggerFactory.getLogger(StatusSocket.class).debug("no status was sent", e);
-            } catch (InterruptedException e) {
-                return;
-            } finally {
-                finished.complete(true);
-            }
+        } catch (IOException | InterruptedException e) {
+            SocketDeadlines.closeQuietly(listener); // later commands are refused at once
+        }
+    }
+
+    private void handle(SocketChannel client, Source source) {
+        CompletableFuture<Boolean> finished = SocketDeadlines.closeAfter(client, RESPONSE_TIMEOUT);
+        try (client) {
+            respond(client, source);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            // Not a field: the client would spend most of its time on setting up the logging.
+            LoggerFactory.getLogger(StatusSocket.class).debug("no status was sent", e);
+        } finally {
+            finished.complete(true);
+            requests.release();
         }
     }
 
@@ -119,8 +116,6 @@ final class StatusSocket implements AutoCloseable {
             throws IOException, InterruptedException {
         DataOutputStream out =
                 new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(client)));
-        out.writeByte(0);
-        out.flush();
         Output output =
                 source.read(new DataInputStream(Channels.newInputStream(client)).readBoolean());
         byte[] text = output.text().getBytes(UTF_8);
@@ -130,7 +125,7 @@ final class StatusSocket implements AutoCloseable {
         out.flush();
     }
 
-    /** Stops serving, and abandons a request in flight. */
+    /** Stops accepting requests. */
     @Override
     public void close() {
         SocketDeadlines.closeQuietly(listener);

@@ -10,6 +10,8 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +34,24 @@ class StatusSocketTest {
             assertThat(StatusSocket.request(path, false, PATIENT)).contains(large);
         }
         assertThat(StatusSocket.request(path, false, PATIENT)).isEmpty();
+    }
+
+    @Test
+    void aRequestDoesNotWaitForAnother(@TempDir Path directory) throws IOException {
+        Path path = directory.resolve("s");
+        CountDownLatch both = new CountDownLatch(2);
+        StatusSocket.Source source =
+                _ -> {
+                    both.countDown();
+                    both.await();
+                    return new Output(0, "");
+                };
+        try (var _ = StatusSocket.serve(path, source)) {
+            var other =
+                    CompletableFuture.supplyAsync(() -> StatusSocket.request(path, true, PATIENT));
+            assertThat(StatusSocket.request(path, true, PATIENT)).isPresent();
+            assertThat(other.join()).isPresent();
+        }
     }
 
     @Test

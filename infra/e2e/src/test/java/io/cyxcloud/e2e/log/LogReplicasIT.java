@@ -94,23 +94,19 @@ class LogReplicasIT {
         start(1, false, "a");
         createTopics();
         Thread writer = Thread.ofPlatform().daemon().start(this::write);
-        awaitLog("one disk", "1 of 1 replica in sync on m1-d1; no redundancy");
+        awaitLog("one disk", "1 of 1 replica in sync on m1-d1");
 
         changeAddress(1, "::ffff:127.0.0.1"); // another notation, so it stays reachable
 
         roster.set(roster.get().withMachine(entry(2)));
         start(2, false, "b");
-        awaitLog(
-                "a second machine",
-                "2 of 2 replicas in sync on m1-d1, m2-d1; losing one machine loses nothing, but"
-                        + " stops writes");
+        awaitLog("a second machine", "2 of 2 replicas in sync on m1-d1, m2-d1");
 
         stop(1);
         stop(2);
         roster.updateAndGet(all -> all.withMachine(1, one -> one.withState(MachineState.REMOVED)));
         start(2, true, "b", "c", "d", "e");
-        String onThreeDisks =
-                "3 of 3 replicas in sync on %s; any one replica may fail, but not their machine";
+        String onThreeDisks = "3 of 3 replicas in sync on %s";
         awaitLog("resumed with more disks", onThreeDisks.formatted("m2-d1, m2-d2, m2-d3"));
 
         failWrite(directory.resolve("c/log/m2-d2"), "m2-d2");
@@ -164,9 +160,7 @@ class LogReplicasIT {
         start(2, true, "c");
         writing = true;
         writer = Thread.ofPlatform().daemon().start(this::write);
-        awaitLog(
-                "resumed after two of three were lost",
-                "1 of 1 replica in sync on m2-d2; no redundancy");
+        awaitLog("resumed after two of three were lost", "1 of 1 replica in sync on m2-d2");
 
         writing = false;
         assertThat(writer.join(WAIT_MAX)).isTrue();

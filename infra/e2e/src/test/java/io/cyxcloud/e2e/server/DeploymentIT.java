@@ -50,6 +50,10 @@ class DeploymentIT {
     /** Follows {@code status}, which exits with 1 while a new cluster's log replicas catch up. */
     private static final String OR_DEGRADED = " || test $? = 1";
 
+    /** On a busy host, the first responses may be incomplete. */
+    private static final String AWAIT_STATUS =
+            "for i in $(seq 20); do cyxcloud status" + OR_DEGRADED + " && exit 0; done; exit 2";
+
     @TempDir private static Path directory;
     private static ContainerImage image;
     private static Path distribution;
@@ -79,8 +83,7 @@ class DeploymentIT {
             project.up(file);
             Container server = project.service("cyxcloud");
             write(server.url(S3_PORT), TestServer.ROOT, "größe");
-            assertThat(server.exec("sh", "-c", "cyxcloud status" + OR_DEGRADED))
-                    .contains("RS(2,2)");
+            assertThat(server.exec("sh", "-c", AWAIT_STATUS)).contains("RS(2,2)");
             assertThat(server.stop("TERM")).isZero();
             assertThat(server.output()).doesNotContain("warning:", "Warning:");
         }
@@ -99,7 +102,7 @@ class DeploymentIT {
             Container first = project.service("machine-1");
             write(project.service("machine-2").url(S3_PORT), TestServer.ROOT, "joined");
             verify(project.service("machine-3").url(S3_PORT), TestServer.ROOT, "joined");
-            assertThat(first.exec("sh", "-c", "cyxcloud status" + OR_DEGRADED)).contains("RS(3,3)");
+            assertThat(first.exec("sh", "-c", AWAIT_STATUS)).contains("RS(3,3)");
 
             var _ = first.stop("KILL");
             first.start();

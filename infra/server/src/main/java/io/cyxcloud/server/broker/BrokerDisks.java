@@ -25,16 +25,9 @@ public final class BrokerDisks implements AutoCloseable {
     private final long configuredFreeBytesMin;
 
     public BrokerDisks(CyxConfig.Kafka config) {
-        this(
-                config,
-                Admin.create(
-                        BrokerLink.access(config).with(Map.of("client.id", "cyxcloud-disks"))));
-    }
-
-    /** Uses an existing connection, and closes it too. */
-    public BrokerDisks(CyxConfig.Kafka config, Admin admin) {
         this.configuredFreeBytesMin = config.diskFreeMin().bytes();
-        this.admin = admin;
+        this.admin =
+                Admin.create(BrokerLink.access(config).with(Map.of("client.id", "cyxcloud-disks")));
     }
 
     /**

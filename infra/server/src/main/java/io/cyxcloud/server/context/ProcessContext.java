@@ -34,7 +34,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +59,7 @@ public final class ProcessContext implements AutoCloseable {
     private final StartupWatch startup;
     private final CloseableStack opened = new CloseableStack();
     private final LocalNodes localNodes = new LocalNodes();
+    private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
     private @Nullable EventLog foregroundLog;
     private volatile @Nullable EventLog backgroundLog;
     private @Nullable ClusterView cluster;
@@ -134,6 +138,11 @@ public final class ProcessContext implements AutoCloseable {
             history = opened.add(new LogHistory(config, kafka));
         }
         return history.kafka();
+    }
+
+    /** Returns the process's only instance of a type. {@code create} must not block. */
+    public <T extends AutoCloseable> T shared(Class<T> type, Supplier<T> create) {
+        return type.cast(shared.computeIfAbsent(type, _ -> opened.add(create.get())));
     }
 
     public StartupWatch startup() {

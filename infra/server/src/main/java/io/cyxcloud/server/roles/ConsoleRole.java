@@ -31,6 +31,7 @@ import io.cyxcloud.server.replication.ReplicationWorker;
 import io.cyxcloud.server.s3client.http.RawS3Client;
 import io.cyxcloud.server.schemas.http.RegistryRoutes;
 import io.cyxcloud.server.snapshot.SnapshotWorker;
+import io.cyxcloud.server.status.ClusterStatusReader;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -52,7 +53,10 @@ final class ConsoleRole {
             var _ =
                     cluster.shared(
                             StatusPoller.class,
-                            () -> new StatusPoller(config, context.kafka(), meters));
+                            () ->
+                                    new StatusPoller(
+                                            ClusterStatusReader.of(context, config, List::of),
+                                            meters));
             SecretCipher secrets = new SecretCipher(context.keys(config));
             UserCredentials credentials =
                     cluster.shared(

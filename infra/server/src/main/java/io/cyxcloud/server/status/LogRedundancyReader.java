@@ -95,11 +95,6 @@ public final class LogRedundancyReader implements AutoCloseable {
                 partitions);
     }
 
-    /** Returns the connection, for other status queries. */
-    Admin admin() {
-        return admin;
-    }
-
     private static LogRedundancy.Partition partition(
             TopicPartitionInfo info, @Nullable PartitionReassignment move, int minInSync) {
         boolean hasLeader = info.leader() != null && !info.leader().isEmpty();

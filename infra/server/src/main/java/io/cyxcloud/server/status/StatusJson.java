@@ -17,6 +17,7 @@ import io.cyxcloud.server.status.core.LogRedundancy;
 import io.cyxcloud.server.status.core.NodeStatus;
 import io.cyxcloud.server.status.core.RedundancySummary;
 import io.cyxcloud.server.status.core.RepairInFlight;
+import io.cyxcloud.server.status.core.Tolerance;
 import java.util.List;
 import java.util.Locale;
 
@@ -37,7 +38,7 @@ public final class StatusJson {
         json.putObject("capacity")
                 .put("usedBytes", status.usedBytes())
                 .put("totalBytes", status.capacityBytes());
-        json.set("protection", protection(status.protection()));
+        json.set("protection", protection(status));
         DiskAdvice.pulling(status)
                 .ifPresent(advice ->
                         json.put("safeToPullDisk", advice.safe()).put("diskAdvice", advice.text()));
@@ -165,12 +166,13 @@ public final class StatusJson {
         return json;
     }
 
-    private static ObjectNode protection(Protection protection) {
+    private static ObjectNode protection(ClusterStatus status) {
+        Protection protection = status.protection();
         ObjectNode json = JSON.objectNode();
-        json.put("scheme", protection.scheme())
+        json.put("scheme", status.nodes().isEmpty() ? null : protection.scheme())
                 .put("rawBytes", protection.rawBytes())
                 .put("usableBytes", protection.usableBytes());
-        for (Protection.Domains domains : protection.domains()) {
+        for (Protection.Domains domains : Tolerance.of(status).domains()) {
             json.putObject(domains.kind().name().toLowerCase(Locale.ROOT) + "s")
                     .put("count", domains.count())
                     .put("dataSurvives", domains.dataSurvives())
@@ -180,7 +182,7 @@ public final class StatusJson {
         for (List<String> nodes : protection.sharedFileSystems()) {
             nodes.forEach(shared.addArray()::add);
         }
-        protection.lines().forEach(json.putArray("summary")::add);
+        status.summary().forEach(json.putArray("summary")::add);
         return json;
     }
 

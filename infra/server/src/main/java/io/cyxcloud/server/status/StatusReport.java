@@ -28,12 +28,14 @@ public final class StatusReport {
 
     public static String text(ClusterStatus status) {
         StringBuilder out = new StringBuilder(text(status.verdict()));
-        nodes(out, status.nodes());
-        List<String> protection = status.protection().lines();
+        if (status.isStale() && status.nodes().isEmpty()) {
+            return out.toString();
+        }
+        nodes(out, status.isStale() ? "last known" : "nodes", status.nodes());
+        List<String> protection = status.summary();
         for (int i = 0; i < protection.size(); i++) {
             line(out, i == 0 ? "protection" : "", protection.get(i));
         }
-        DiskAdvice.soleDisk(status.map()).ifPresent(text -> line(out, "", text));
         DiskAdvice.pulling(status).ifPresent(advice -> line(out, "disks", advice.text()));
         RedundancySummary redundancy = status.redundancy();
         if (redundancy != null) {
@@ -105,7 +107,7 @@ public final class StatusReport {
                 + "\n";
     }
 
-    private static void nodes(StringBuilder out, List<NodeStatus> nodes) {
+    private static void nodes(StringBuilder out, String label, List<NodeStatus> nodes) {
         Map<NodeHealth, Long> states = new TreeMap<>();
         Map<String, int[]> datacenters = new LinkedHashMap<>();
         for (NodeStatus node : nodes) {
@@ -119,7 +121,7 @@ public final class StatusReport {
         }
         line(
                 out,
-                "nodes",
+                label,
                 String.format(
                         Locale.ROOT,
                         "%d: %s; responding: %s",
@@ -211,7 +213,7 @@ public final class StatusReport {
         }
         return level.lossesSurvived() < 0
                 ? "cannot be read"
-                : "survive any " + level.lossesSurvived() + " more losses";
+                : "spare shards: " + level.lossesSurvived();
     }
 
     private static void capacity(StringBuilder out, ClusterStatus status) {
@@ -230,10 +232,11 @@ public final class StatusReport {
                 "capacity",
                 String.format(
                         Locale.ROOT,
-                        "%s of %s (%.1f %%)%s",
+                        "%s of %s (%.1f %%), %s free%s",
                         size(status.usedBytes()),
                         size(status.capacityBytes()),
                         100.0 * status.usedBytes() / Math.max(1, status.capacityBytes()),
+                        size(status.capacityBytes() - status.usedBytes()),
                         fullest));
     }
 

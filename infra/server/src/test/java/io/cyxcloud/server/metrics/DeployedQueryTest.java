@@ -15,6 +15,7 @@ import io.cyxcloud.s3.protocol.core.Operation;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.server.erasure.core.PendingErasures;
 import io.cyxcloud.server.status.core.ClusterStatus;
+import io.cyxcloud.server.status.core.HealthVerdict;
 import io.cyxcloud.server.status.core.LogRates;
 import io.cyxcloud.server.status.core.RedundancySummary;
 import io.cyxcloud.shardstore.node.ShardOperation;
@@ -137,6 +138,7 @@ class DeployedQueryTest {
                 new LogRates(0, 0),
                 CheckpointStatus.NONE,
                 null,
-                List.of());
+                List.of(),
+                HealthVerdict.of(List.of(), List.of()));
     }
 }

@@ -10,6 +10,7 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.server.status.core.ClusterStatus;
+import io.cyxcloud.server.status.core.HealthVerdict;
 import io.cyxcloud.server.status.core.LogRates;
 import io.cyxcloud.server.status.core.NodeStatus;
 import java.util.List;
@@ -44,7 +45,8 @@ class StatusReportTest {
                         new LogRates(0, 0),
                         CheckpointStatus.NONE,
                         null,
-                        List.of());
+                        List.of(),
+                        HealthVerdict.of(List.of(), List.of()));
         assertThat(StatusReport.text(status)).contains("and 3 more that are not healthy");
     }
 }

@@ -135,7 +135,9 @@ class ReencodeScheduleTest {
                                 count(StorageClass.COMPACT, 50_000)));
 
         assertThat(stored.bytesLeft()).isEqualTo(330);
-        assertThat(stored.earlierSchemes()).containsExactly(single.scheme(), mirror.scheme());
+        assertThat(stored.outdated())
+                .extracting(entry -> entry.coding().scheme())
+                .containsExactly(single.scheme(), mirror.scheme());
     }
 
     private static ChunkCount count(StorageClass rules, long bytes) {

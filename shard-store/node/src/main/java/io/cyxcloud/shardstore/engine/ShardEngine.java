@@ -342,10 +342,15 @@ public final class ShardEngine implements AutoCloseable {
      * respond.
      */
     public long availableBytes() {
+        return Math.max(0, reportedAvailableBytes());
+    }
+
+    /** Unknown space is -1, because 0 would raise alerts and trim the history. */
+    private long reportedAvailableBytes() {
         try {
             return config.availableBytes(log.remainingBytes());
         } catch (IOException e) {
-            return 0;
+            return -1;
         }
     }
 
@@ -393,7 +398,7 @@ public final class ShardEngine implements AutoCloseable {
                 config.capacityBytes(),
                 usage.chargedBytes(),
                 usage.liveBytes(),
-                availableBytes(),
+                reportedAvailableBytes(),
                 reader.latencies().takeP99Us(),
                 writeLatencies.takeP99Us(),
                 scrubber.progressPermille(),

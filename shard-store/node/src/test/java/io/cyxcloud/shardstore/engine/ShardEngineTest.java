@@ -94,6 +94,14 @@ final class ShardEngineTest {
     }
 
     @Test
+    void aFileSystemThatDoesNotRespondIsNotFull(@TempDir Path other) throws IOException {
+        Path away = Files.move(directory, other.resolve("away"));
+        var report = engine.report();
+        Files.move(away, directory);
+        assertThat(report.availableBytes()).isEqualTo(-1);
+    }
+
+    @Test
     void acceptsAndReleasesCompositePayloads() {
         byte[] bytes = TestShards.bytes(BIG);
         CompositeByteBuf payload = ByteBufAllocator.DEFAULT.compositeBuffer();

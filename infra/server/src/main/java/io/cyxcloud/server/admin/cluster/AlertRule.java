@@ -7,7 +7,6 @@ import io.cyxcloud.server.status.core.NodeStatus;
 import io.cyxcloud.server.status.core.RedundancySummary;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The shipped Prometheus rules that can be evaluated on one cluster status, without their delay.
@@ -69,16 +68,13 @@ enum AlertRule {
 
     record Active(String name, String severity, String summary, String runbook) {}
 
-    /** Returns the active alerts. The status is null if the cluster is unreachable. */
-    static List<Active> active(HealthVerdict verdict, @Nullable ClusterStatus status) {
+    /** Returns the active alerts. */
+    static List<Active> active(ClusterStatus status) {
         List<Active> all = new ArrayList<>();
         UNAVAILABLE.add(
                 all,
-                verdict.state() == HealthVerdict.State.UNAVAILABLE,
+                status.verdict().state() == HealthVerdict.State.UNAVAILABLE,
                 "Data cannot be read or written, or availability is unknown");
-        if (status == null) {
-            return all;
-        }
         RedundancySummary chunks = status.redundancy();
         if (chunks != null) {
             DATA_UNREADABLE.add(

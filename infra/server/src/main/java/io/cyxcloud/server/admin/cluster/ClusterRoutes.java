@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.server.admin.api.AdminCluster;
@@ -17,7 +16,6 @@ import io.cyxcloud.server.admin.job.JobApi;
 import io.cyxcloud.server.admin.job.Jobs;
 import io.cyxcloud.server.checkpoint.CheckpointClient;
 import io.cyxcloud.server.config.sections.RegionSection;
-import io.cyxcloud.server.error.OperatorException;
 import io.cyxcloud.server.status.CheckpointReport;
 import io.cyxcloud.server.status.ClusterStatusReader;
 import io.cyxcloud.server.status.StatusJson;
@@ -84,40 +82,29 @@ public final class ClusterRoutes {
                 });
     }
 
-    private static StatusPoller.Snapshot read(AdminCluster cluster, boolean fresh)
+    private static ClusterStatus read(AdminCluster cluster, boolean fresh)
             throws IOException, InterruptedException {
         if (cluster.isServing()) {
-            return fresh ? poller(cluster).awaitNext() : poller(cluster).latest();
+            return poller(cluster).read(fresh);
         }
         KafkaAccess kafka = ClusterLog.of(cluster).kafka();
-        try {
-            ClusterStatusReader reader =
-                    cluster.shared(
-                            ClusterStatusReader.class,
-                            () -> ClusterStatusReader.open(cluster.config(), kafka, COUNT_TIMEOUT));
-            synchronized (reader) {
-                ClusterStatus status = reader.read();
-                return new StatusPoller.Snapshot(System.nanoTime(), status, status.verdict());
-            }
-        } catch (LogUnavailableException e) {
-            throw new OperatorException(String.valueOf(e.getMessage()), e);
-        }
+        return cluster.shared(
+                        ClusterStatusReader.class,
+                        () ->
+                                new ClusterStatusReader(
+                                        cluster.config(), kafka, COUNT_TIMEOUT, List::of))
+                .read(COUNT_TIMEOUT);
     }
 
-    private static JsonNode json(StatusPoller.Snapshot snapshot) {
-        ClusterStatus status = snapshot.status();
-        ObjectNode json =
-                status == null ? StatusJson.of(snapshot.verdict()) : StatusJson.of(status);
-        json.set("activeAlerts", Documents.toJson(AlertRule.active(snapshot.verdict(), status)));
-        return json;
+    private static JsonNode json(ClusterStatus status) {
+        return StatusJson.of(status)
+                .set("activeAlerts", Documents.toJson(AlertRule.active(status)));
     }
 
-    private static ClusterApi.StatusText report(StatusPoller.Snapshot snapshot) {
-        ClusterStatus status = snapshot.status();
+    /** Formats a status as data and as text. Pure. */
+    public static ClusterApi.StatusText report(ClusterStatus status) {
         return new ClusterApi.StatusText(
-                snapshot.verdict().state().exitStatus(),
-                json(snapshot),
-                status == null ? StatusReport.text(snapshot.verdict()) : StatusReport.text(status));
+                status.verdict().state().exitStatus(), json(status), StatusReport.text(status));
     }
 
     private static JsonNode past(AdminCluster cluster, long timeMs)
@@ -144,8 +131,8 @@ public final class ClusterRoutes {
 
     private static CapacityForecast forecast(AdminCluster cluster)
             throws IOException, InterruptedException {
-        ClusterStatus status = read(cluster, false).status();
-        if (status == null) {
+        ClusterStatus status = read(cluster, false);
+        if (status.nodes().isEmpty()) {
             throw AdminException.unavailable("the cluster status is unknown; try again later");
         }
         List<CapacityForecast.Usage> samples =

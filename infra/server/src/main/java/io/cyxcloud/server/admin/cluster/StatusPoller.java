@@ -3,17 +3,13 @@ package io.cyxcloud.server.admin.cluster;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.node.Heartbeat;
-import io.cyxcloud.server.config.CyxConfig;
 import io.cyxcloud.server.metrics.ClusterMeters;
 import io.cyxcloud.server.status.ClusterStatusReader;
 import io.cyxcloud.server.status.core.ClusterStatus;
-import io.cyxcloud.server.status.core.HealthVerdict;
 import io.cyxcloud.server.status.core.NodeStatus;
 import io.cyxcloud.server.status.core.RedundancySummary;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
@@ -24,8 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Polls the cluster status on its own thread, and keeps the latest status and one hour of samples.
  * It polls every two seconds while the status is being read, every ten while the metrics are being
- * scraped, and otherwise once a minute, for the plots. If a poll fails, the failure is the status
- * until the next poll. Thread-safe.
+ * scraped, and otherwise once a minute, for the plots. Thread-safe.
  */
 public final class StatusPoller implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StatusPoller.class);
@@ -33,71 +28,38 @@ public final class StatusPoller implements AutoCloseable {
     private static final Duration SCRAPED_POLL_INTERVAL = Duration.ofSeconds(10);
     private static final Duration UNWATCHED_POLL_INTERVAL = Duration.ofMinutes(1);
     private static final Duration SCRAPED_FOR = Duration.ofMinutes(5);
-    private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration NEXT_POLL_TIMEOUT = Duration.ofSeconds(45);
+    private static final long STATUS_AGE_MS_MAX = 3_000;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
-    private final CyxConfig config;
-    private final KafkaAccess kafka;
+    private final ClusterStatusReader reader;
     private final ClusterMeters meters;
     private final SampleHistory history = new SampleHistory();
-    private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
     private final Semaphore demand = new Semaphore(0);
     private volatile long scrapedNs = System.nanoTime() - SCRAPED_FOR.toNanos();
-    private volatile Snapshot snapshot =
-            new Snapshot(
-                    System.nanoTime(),
-                    null,
-                    HealthVerdict.unreachable("the console is waiting for its first status poll"));
-
-    /** The result of a poll. It has no status if the poll failed. */
-    record Snapshot(long startedNs, @Nullable ClusterStatus status, HealthVerdict verdict) {}
+    private volatile @Nullable ClusterStatus polled;
 
     /**
      * Starts polling.
      *
      * @param meters updated after each poll
      */
-    public StatusPoller(CyxConfig config, KafkaAccess kafka, ClusterMeters meters) {
-        this.kafka = kafka;
-        this.config = config;
+    public StatusPoller(ClusterStatusReader reader, ClusterMeters meters) {
+        this.reader = reader;
         this.meters = meters;
         meters.onScrape(this::onScrape);
         this.thread = Thread.ofPlatform().daemon().name("console-pulse").start(this::run);
     }
 
-    /**
-     * Returns the result of a poll that starts after this call, or "unavailable" if none ends in
-     * time.
-     */
-    synchronized Snapshot awaitNext() throws InterruptedException {
-        long sinceNs = System.nanoTime();
+    /** Returns the status within 3 s. Unless {@code fresh}, it may be that of a recent poll. */
+    ClusterStatus read(boolean fresh) throws InterruptedException {
         demand.release();
-        while (snapshot.startedNs() - sinceNs < 0) {
-            long leftNs = sinceNs + NEXT_POLL_TIMEOUT.toNanos() - System.nanoTime();
-            if (leftNs <= 0) {
-                return new Snapshot(
-                        sinceNs,
-                        null,
-                        HealthVerdict.unreachable(
-                                "the console cannot read the cluster status; check the brokers"));
-            }
-            TimeUnit.NANOSECONDS.timedWait(this, leftNs);
-            demand.release();
-        }
-        return snapshot;
-    }
-
-    private synchronized void publish(Snapshot next) {
-        snapshot = next;
-        notifyAll();
-    }
-
-    /** Returns the latest status. */
-    Snapshot latest() {
-        demand.release();
-        return snapshot;
+        ClusterStatus last = polled;
+        return !fresh
+                        && last != null
+                        && Math.abs(System.currentTimeMillis() - last.atMs()) < STATUS_AGE_MS_MAX
+                ? last
+                : reader.read(ClusterStatusReader.RESPONSE_TIME);
     }
 
     /** Returns the last hour of samples as one array per plot, all of equal length. */
@@ -126,8 +88,7 @@ public final class StatusPoller implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
-        demand.release();
+        thread.interrupt();
         try {
             thread.join(STOP_TIMEOUT);
         } catch (InterruptedException e) {
@@ -136,44 +97,27 @@ public final class StatusPoller implements AutoCloseable {
     }
 
     private void run() {
-        while (closed.getCount() > 0) {
-            try (ClusterStatusReader watch =
-                    ClusterStatusReader.open(config, kafka, COUNT_TIMEOUT)) {
-                do {
-                    poll(watch);
-                } while (!awaitCloseOrNextPoll());
-            } catch (RuntimeException e) {
-                LOG.warn("cannot poll the cluster status: {}", e.toString());
-                publish(
-                        new Snapshot(
-                                System.nanoTime(),
-                                null,
-                                HealthVerdict.unreachable(String.valueOf(e.getMessage()))));
-                meters.clear();
-                if (awaitCloseOrNextPoll()) {
-                    return;
+        try {
+            while (true) {
+                try {
+                    poll();
+                } catch (RuntimeException e) {
+                    LOG.warn("cannot poll the cluster status: {}", e.toString());
+                    meters.clear();
                 }
-            } catch (InterruptedException e) {
-                return; // Only process shutdown interrupts this thread.
+                awaitNextPoll();
             }
+        } catch (InterruptedException _) {
+            // closed
         }
     }
 
-    private boolean awaitCloseOrNextPoll() {
-        try {
-            if (closed.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-                return true;
-            }
-            boolean isScraped = System.nanoTime() - scrapedNs < SCRAPED_FOR.toNanos();
-            Duration interval = isScraped ? SCRAPED_POLL_INTERVAL : UNWATCHED_POLL_INTERVAL;
-            var _ =
-                    demand.tryAcquire(
-                            interval.minus(POLL_INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
-            demand.drainPermits();
-            return closed.getCount() == 0;
-        } catch (InterruptedException e) {
-            return true;
-        }
+    private void awaitNextPoll() throws InterruptedException {
+        Thread.sleep(POLL_INTERVAL);
+        boolean isScraped = System.nanoTime() - scrapedNs < SCRAPED_FOR.toNanos();
+        Duration interval = isScraped ? SCRAPED_POLL_INTERVAL : UNWATCHED_POLL_INTERVAL;
+        var _ = demand.tryAcquire(interval.minus(POLL_INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
+        demand.drainPermits();
     }
 
     private void onScrape() {
@@ -184,10 +128,13 @@ public final class StatusPoller implements AutoCloseable {
         scrapedNs = nowNs;
     }
 
-    private void poll(ClusterStatusReader watch) {
-        long startedNs = System.nanoTime();
-        ClusterStatus current = watch.read();
-        publish(new Snapshot(startedNs, current, current.verdict()));
+    private void poll() throws InterruptedException {
+        ClusterStatus current = reader.read(ClusterStatusReader.PATIENCE);
+        polled = current;
+        if (current.isStale()) {
+            meters.clear();
+            return;
+        }
         meters.update(current);
         history.add(
                 new Sample(

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  * BASE/MACHINE_ID/server.json   {@link ServerInfo}, while the server runs
- *                 status.sock   serves {@code cyxcloud status}, once the server is ready
+ *                 status.sock   serves {@code cyxcloud status}
  *                 roster.json
  *                 cluster/      pki/, keys/master.key, credentials
  * </pre>

@@ -43,8 +43,14 @@ public record LocalServer(RunDirectory run, ServerInfo info) {
     /** Returns the running server that has a directory as a disk, even if that disk has failed. */
     public static Optional<LocalServer> ofDisk(Map<String, String> environment, Path directory) {
         String path = directory.toAbsolutePath().normalize().toString();
+        List<LocalServer> servers = running(environment);
+        List<LocalServer> listing =
+                servers.stream().filter(one -> one.info.directories().contains(path)).toList();
+        if (listing.size() == 1) {
+            return Optional.of(listing.getFirst()); // without reading the disk, which may hang
+        }
         Optional<UUID> owner = DiskLabel.ownerOf(directory).map(MachineIdentity::id);
-        return running(environment).stream()
+        return servers.stream()
                 .filter(server ->
                         owner.map(server.info.machine().id()::equals)
                                 .orElseGet(() -> server.info.directories().contains(path)))

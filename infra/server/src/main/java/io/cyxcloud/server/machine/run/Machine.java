@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogUnavailableException;
-import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.placement.selection.core.Protection;
 import io.cyxcloud.server.broker.BrokerLink;
 import io.cyxcloud.server.config.ConfigLoader;
 import io.cyxcloud.server.config.CyxConfig;
@@ -30,8 +28,9 @@ import io.cyxcloud.server.machine.peer.PeerService;
 import io.cyxcloud.server.pki.RootCredentials;
 import io.cyxcloud.server.process.StartupWatch;
 import io.cyxcloud.server.roles.RoleKind;
-import io.cyxcloud.server.status.LogRedundancyReader;
-import io.cyxcloud.server.status.core.DiskAdvice;
+import io.cyxcloud.server.status.ClusterStatusReader;
+import io.cyxcloud.server.status.core.ClusterStatus;
+import io.cyxcloud.server.status.core.HealthVerdict;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -79,7 +78,8 @@ public final class Machine implements AutoCloseable {
     private final Departure departure;
     private volatile @Nullable MachineRoles roles;
     private volatile @Nullable LogReplicas logReplicas;
-    private @Nullable ProcessContext context;
+    private volatile @Nullable ClusterStatusReader statusReader;
+    private volatile boolean isStarted;
     private int disklessRounds;
     private volatile Supplier<List<String>> linkProblems = List::of;
 
@@ -186,7 +186,7 @@ public final class Machine implements AutoCloseable {
                                 probes,
                                 replicas::isCaughtUp,
                                 onFailure));
-        context = connected;
+        statusReader = ClusterStatusReader.of(connected, shared, this::findings);
         roles = started;
         files.roster().listen(_ -> started.update());
         files.disks().listen(started);
@@ -195,6 +195,7 @@ public final class Machine implements AutoCloseable {
         departure.attach(new Parts(started, replicas, connected));
         startup.await(() -> retireNodes(connected));
         started.awaitWritable(CONSOLE_DELAY_MAX);
+        isStarted = true;
     }
 
     /** Starts the roles that a PUT does not need. Does not wait. */
@@ -286,6 +287,9 @@ public final class Machine implements AutoCloseable {
     public List<String> findings() {
         List<String> findings =
                 new ArrayList<>(roster().diskFaults(self().number(), files.disks().problems()));
+        if (!isStarted) {
+            findings.addFirst("machine " + self().name() + " is still starting");
+        }
         LogReplicas replicas = logReplicas;
         if (replicas != null) {
             findings.addAll(replicas.problems());
@@ -295,21 +299,14 @@ public final class Machine implements AutoCloseable {
         return findings;
     }
 
-    /** Describes the scheme, the capacity and what may fail. The machine must have started. */
-    public List<String> protection() throws IOException, InterruptedException {
-        ClusterMap map = requireNonNull(context).cluster().map();
-        List<String> lines = new ArrayList<>(Protection.of(map).lines());
-        DiskAdvice.soleDisk(map).ifPresent(lines::add);
-        if (!files.isFounded() && map.nodes().size() > 1) {
-            lines.add(
-                    "Data from before a change of disks may have another scheme: see 'cyxcloud status'.");
-        }
-        try (var log = new LogRedundancyReader(plan.shared().load().kafka())) {
-            lines.add("Log: " + log.read().summary() + ".");
-        } catch (LogUnavailableException e) {
-            LOG.warn("cannot read the state of the log's replicas: {}", e.getMessage());
-        }
-        return lines;
+    /** Returns what is known of the cluster within a time, also during startup. Thread-safe. */
+    public ClusterStatus status(Duration timeout) throws InterruptedException {
+        ClusterStatusReader reader = statusReader;
+        return reader != null
+                ? reader.read(timeout)
+                : ClusterStatus.unknown(
+                        System.currentTimeMillis(),
+                        HealthVerdict.of(List.of("the log is not available yet"), findings()));
     }
 
     private PeerService connectToPeers() throws IOException {

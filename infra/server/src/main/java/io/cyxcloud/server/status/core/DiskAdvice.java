@@ -4,13 +4,8 @@ import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.placement.selection.core.Protection;
-import io.cyxcloud.placement.selection.core.StandardClass;
 import io.cyxcloud.server.machine.core.DiskName;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Advises the operator of a cluster of servers on pulling a disk. All methods are pure. */
@@ -32,6 +27,7 @@ public final class DiskAdvice {
         }
         return Optional.of(
                 obstacle(status.map(), status.redundancy(), status.logReplicas(), status.atMs())
+                        .or(() -> status.findings().reasons().stream().findFirst())
                         .map(why ->
                                 new Pulling(false, "Do not pull a working disk now: " + why + "."))
                         .orElse(new Pulling(true, "It is safe to replace one disk now.")));
@@ -74,23 +70,7 @@ public final class DiskAdvice {
                 : Optional.empty();
     }
 
-    /** Qualifies {@link Protection}'s claim on writes if one of two machines has a single disk. */
-    public static Optional<String> soleDisk(ClusterMap map) {
-        List<NodeInfo> members = StandardClass.members(map);
-        Map<String, List<NodeInfo>> byHost =
-                members.stream().collect(Collectors.groupingBy(node -> node.location().host()));
-        if (!isOfServers(map) || byHost.size() != 2 || members.size() == 2) {
-            return Optional.empty();
-        }
-        return byHost.entrySet().stream()
-                .filter(host -> host.getValue().size() == 1)
-                .findFirst()
-                .map(host ->
-                        "Exception: losing %s, the only disk of %s, loses nothing but stops writes until 'server --resume %2$s'."
-                                .formatted(host.getValue().getFirst().id(), host.getKey()));
-    }
-
-    private static boolean isOfServers(ClusterMap map) {
+    static boolean isOfServers(ClusterMap map) {
         return !map.nodes().isEmpty()
                 && map.nodes().stream()
                         .allMatch(node -> DiskName.parse(node.id().value()).isPresent());

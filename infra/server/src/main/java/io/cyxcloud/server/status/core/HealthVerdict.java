@@ -1,13 +1,13 @@
 package io.cyxcloud.server.status.core;
 
 import io.cyxcloud.events.integrity.Alert;
-import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.selection.core.StandardClass;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +21,11 @@ public record HealthVerdict(State state, List<String> reasons) {
      */
     static final double FILL_MAX = 0.9;
 
+    private static final int NAMES_MAX = 16;
+
     /** Health states in order of increasing severity. */
     public enum State {
-        /** All data has full redundancy. */
+        /** All data has all its shards, and no fault is known. */
         HEALTHY(0),
         /** Reads and writes work, but redundancy or free capacity is reduced. */
         DEGRADED(1),
@@ -74,56 +76,62 @@ public record HealthVerdict(State state, List<String> reasons) {
                     "chunks are missing shards");
         }
         if (nodes.isEmpty()) {
-            critical.add("there are no nodes");
+            critical.add("no nodes are known");
         }
         checkWritable(map, nodes.size(), critical);
-        add(warnings, count(nodes, NodeHealth.FAILED), "node has failed", "nodes have failed");
-        add(warnings, count(nodes, NodeHealth.SUSPECTED), "node is silent", "nodes are silent");
-        long withDiskProblems =
-                nodes.stream()
-                        .filter(node -> node.info().health() == NodeHealth.DEGRADED)
-                        .filter(node -> !node.problem().isEmpty() && !node.info().full())
-                        .count();
-        add(warnings, withDiskProblems, "node has an unhealthy disk", "nodes have unhealthy disks");
+        add(warnings, in(nodes, NodeHealth.FAILED), "node has failed", "nodes have failed");
+        add(warnings, in(nodes, NodeHealth.SUSPECTED), "node is silent", "nodes are silent");
+        // Full nodes have their own alert.
+        List<NodeStatus> degraded =
+                in(nodes, NodeHealth.DEGRADED).filter(node -> !node.info().full()).toList();
         add(
                 warnings,
-                count(nodes, NodeHealth.DEGRADED)
-                        - withDiskProblems
-                        - map.fullCount(), // Full nodes have their own alert.
+                degraded.stream().filter(node -> !node.problem().isEmpty()),
+                "node has an unhealthy disk",
+                "nodes have unhealthy disks");
+        add(
+                warnings,
+                degraded.stream().filter(node -> node.problem().isEmpty()),
                 "node is slow or unreachable",
                 "nodes are slow or unreachable");
         add(
                 warnings,
-                nodes.stream().filter(node -> node.usedFraction() > FILL_MAX).count(),
+                nodes.stream().filter(node -> node.usedFraction() > FILL_MAX),
                 "node is more than 90 % full",
                 "nodes are more than 90 % full");
         for (NodeStatus node : nodes) {
-            if (node.info().health().acceptsShards()
-                    && node.heartbeat() != null
-                    && node.heartbeat().scrubPermille() == Heartbeat.SUSPECT) {
+            if (node.isCheckingShards()) {
                 warnings.add(node.info().id() + " has damaged files, and is checking its shards");
             }
         }
+        return of(critical, warnings);
+    }
+
+    /** Returns the verdict with reasons for being unavailable, and for being degraded. */
+    public static HealthVerdict of(List<String> critical, List<String> warnings) {
         State state =
                 !critical.isEmpty()
                         ? State.UNAVAILABLE
                         : warnings.isEmpty() ? State.HEALTHY : State.DEGRADED;
-        critical.addAll(warnings);
-        return new HealthVerdict(state, critical);
+        return new HealthVerdict(
+                state, Stream.concat(critical.stream(), warnings.stream()).toList());
+    }
+
+    /** Returns the worse state with the reasons of both, those of the worse one first. */
+    public HealthVerdict and(HealthVerdict other) {
+        return other.state.compareTo(state) > 0
+                ? other.and(this)
+                : new HealthVerdict(
+                        state, Stream.concat(reasons.stream(), other.reasons.stream()).toList());
     }
 
     /**
      * Adds the alerts' messages as reasons, critical ones first, and worsens the state to match.
      */
     public HealthVerdict with(List<Alert> alerts) {
-        List<String> all = new ArrayList<>();
-        alerts.stream().filter(Alert::critical).map(Alert::message).forEach(all::add);
-        boolean unavailable = state == State.UNAVAILABLE || !all.isEmpty();
-        all.addAll(reasons);
-        alerts.stream().filter(alert -> !alert.critical()).map(Alert::message).forEach(all::add);
-        return all.isEmpty()
-                ? this
-                : new HealthVerdict(unavailable ? State.UNAVAILABLE : State.DEGRADED, all);
+        var critical = alerts.stream().filter(Alert::critical).map(Alert::message).toList();
+        var others = alerts.stream().filter(one -> !one.critical()).map(Alert::message).toList();
+        return of(critical, List.of()).and(this).and(of(List.of(), others));
     }
 
     /** Returns the verdict for a cluster that cannot be queried at all. */
@@ -144,8 +152,15 @@ public record HealthVerdict(State state, List<String> reasons) {
         }
     }
 
-    private static long count(List<NodeStatus> nodes, NodeHealth health) {
-        return nodes.stream().filter(node -> node.info().health() == health).count();
+    private static Stream<NodeStatus> in(List<NodeStatus> nodes, NodeHealth health) {
+        return nodes.stream().filter(node -> node.info().health() == health);
+    }
+
+    private static void add(
+            List<String> reasons, Stream<NodeStatus> nodes, String one, String many) {
+        List<String> ids = nodes.map(node -> node.info().id().value()).toList();
+        String names = ids.size() > NAMES_MAX ? "" : ": " + String.join(", ", ids);
+        add(reasons, ids.size(), one + names, many + names);
     }
 
     private static void add(List<String> reasons, long count, String one, String many) {

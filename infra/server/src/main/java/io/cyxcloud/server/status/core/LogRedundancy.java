@@ -2,11 +2,14 @@ package io.cyxcloud.server.status.core;
 
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.AlertKind;
-import java.util.Collection;
+import io.cyxcloud.placement.selection.core.FaultTolerance;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -74,19 +77,18 @@ public record LogRedundancy(List<Replica> replicas, List<Partition> partitions) 
         return worstLoss(Replica::host);
     }
 
-    /** Describes the replicas and what may fail, in one line. */
+    /** Describes the replicas in one line. */
     public String summary() {
         String places =
                 replicas.stream()
                         .map(one -> one.name() + (one.live() ? "" : " (down)"))
                         .collect(Collectors.joining(", "));
-        return "%d of %d %s in sync on %s; %s"
+        return "%d of %d %s in sync on %s"
                 .formatted(
                         inSyncCount(),
                         replicaCount(),
                         replicaCount() == 1 ? "replica" : "replicas",
-                        places,
-                        tolerance());
+                        places);
     }
 
     /** Returns an alert while a replica is down or behind. A first copy is not an incident. */
@@ -96,7 +98,7 @@ public record LogRedundancy(List<Replica> replicas, List<Partition> partitions) 
                         .filter(replica -> !isInSync(replica))
                         .map(Replica::name)
                         .collect(Collectors.joining(", "));
-        boolean stopped = !acceptsWrites(Set.of());
+        boolean stopped = !acceptsWrites();
         if (behind.isEmpty() && !stopped) {
             return Optional.empty();
         }
@@ -110,50 +112,58 @@ public record LogRedundancy(List<Replica> replicas, List<Partition> partitions) 
                                         behind.isEmpty() ? "a replica is" : behind + " is")));
     }
 
-    private String tolerance() {
-        if (!acceptsWrites(Set.of())) {
-            return "writes are rejected";
-        }
-        Loss host = hostLoss();
-        if (host == Loss.SURVIVED) {
-            return "any one machine may fail";
-        }
-        boolean needsAllHosts = host == Loss.WRITES_STOP;
-        return switch (replicaLoss()) {
-            case DATA_LOST -> "no redundancy";
-            case WRITES_STOP ->
-                    "losing one %s loses nothing, but stops writes"
-                            .formatted(needsAllHosts ? "machine" : "replica");
-            case SURVIVED ->
-                    needsAllHosts
-                            ? "any one replica may fail; losing a machine stops writes"
-                            : "any one replica may fail, but not their machine";
-        };
+    /**
+     * Returns how many failure domains may be lost with every acknowledged record kept. A record
+     * may be on only as many replicas as a write needs.
+     */
+    int dataSurvives(Function<Replica, String> domain) {
+        return survived(domain, one -> Math.min(one.minInSync(), one.inSync().size()) - 1);
+    }
+
+    /** Returns how many failure domains may be lost with writes still accepted. */
+    int writesSurvive(Function<Replica, String> domain) {
+        int count = survived(domain, one -> one.inSync().size() - one.minInSync());
+        return replicas.stream().noneMatch(Replica::voter)
+                ? count
+                : Math.min(count, survived(domain, one -> one.voter() && one.live(), spareVotes()));
+    }
+
+    private int survived(Function<Replica, String> domain, ToIntFunction<Partition> spare) {
+        return partitions.stream()
+                .distinct()
+                .mapToInt(one ->
+                        survived(
+                                domain,
+                                replica -> one.inSync().contains(replica.id()),
+                                spare.applyAsInt(one)))
+                .min()
+                .orElseThrow();
+    }
+
+    private int survived(Function<Replica, String> domain, Predicate<Replica> counts, int spare) {
+        Map<String, Integer> sizes =
+                replicas.stream()
+                        .filter(counts)
+                        .collect(Collectors.toMap(domain, _ -> 1, Integer::sum));
+        return FaultTolerance.toleratedFailures(List.copyOf(sizes.values()), spare);
     }
 
     private Loss worstLoss(Function<Replica, String> domain) {
-        Collection<Set<Integer>> domains =
-                replicas.stream()
-                        .collect(
-                                Collectors.groupingBy(
-                                        domain,
-                                        Collectors.mapping(Replica::id, Collectors.toSet())))
-                        .values();
-        for (Set<Integer> lost : domains) {
-            if (partitions.stream().anyMatch(one -> lost.containsAll(one.inSync()))) {
-                return Loss.DATA_LOST;
-            }
+        if (dataSurvives(domain) == 0) {
+            return Loss.DATA_LOST;
         }
-        return domains.stream().allMatch(this::acceptsWrites) ? Loss.SURVIVED : Loss.WRITES_STOP;
+        return writesSurvive(domain) == 0 ? Loss.WRITES_STOP : Loss.SURVIVED;
     }
 
-    private boolean acceptsWrites(Set<Integer> lost) {
+    /** Returns the live voters beyond a majority; 0 if the voters are unknown. */
+    private int spareVotes() {
         List<Replica> voters = replicas.stream().filter(Replica::voter).toList();
-        long voting = voters.stream().filter(one -> one.live() && !lost.contains(one.id())).count();
-        return (voters.isEmpty() || 2 * voting > voters.size())
-                && partitions.stream()
-                        .allMatch(one ->
-                                one.inSync().stream().filter(id -> !lost.contains(id)).count()
-                                        >= one.minInSync());
+        int live = (int) voters.stream().filter(Replica::live).count();
+        return voters.isEmpty() ? 0 : live - (voters.size() / 2 + 1);
+    }
+
+    private boolean acceptsWrites() {
+        return spareVotes() >= 0
+                && partitions.stream().allMatch(one -> one.inSync().size() >= one.minInSync());
     }
 }

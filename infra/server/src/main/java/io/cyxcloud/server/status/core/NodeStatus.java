@@ -16,8 +16,14 @@ public record NodeStatus(NodeInfo info, @Nullable Heartbeat heartbeat, long last
         return heartbeat == null ? 0 : heartbeat.usedBytes();
     }
 
+    /** Returns the bytes that the node can still store; -1 if it or its disk does not respond. */
+    public long freeBytes() {
+        return heartbeat == null || !info.health().isResponsive() ? -1 : heartbeat.availableBytes();
+    }
+
+    /** Returns the used and free bytes, or the nominal capacity if they are unknown. */
     public long capacityBytes() {
-        return heartbeat == null ? info.capacityBytes() : heartbeat.capacityBytes();
+        return heartbeat == null ? info.capacityBytes() : heartbeat.usableBytes();
     }
 
     /**
@@ -30,6 +36,13 @@ public record NodeStatus(NodeInfo info, @Nullable Heartbeat heartbeat, long last
         }
         long usableBytes = heartbeat.usableBytes();
         return heartbeat.isFull() ? 1 : usableBytes <= 0 ? 0 : (double) usedBytes() / usableBytes;
+    }
+
+    /** Returns whether the node is in service, but has found damage of unknown extent. */
+    public boolean isCheckingShards() {
+        return info.health().acceptsShards()
+                && heartbeat != null
+                && heartbeat.scrubPermille() == Heartbeat.SUSPECT;
     }
 
     /** Returns the problem that the node reports, or an empty string. */

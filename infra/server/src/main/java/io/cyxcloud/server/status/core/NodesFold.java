@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /**
  * Folds cluster maps and heartbeats into one row per node. It keeps only the newest map and the
- * latest heartbeat of each node in it. Not thread-safe.
+ * latest heartbeat of each node in it. Thread-safe.
  */
 public final class NodesFold {
     private record ReceivedHeartbeat(Heartbeat heartbeat, long atMs) {}
@@ -20,7 +20,7 @@ public final class NodesFold {
     private ClusterMap map = ClusterMap.EMPTY;
 
     /** Applies a cluster map, unless it is older than the current one. */
-    public void apply(ClusterMap read) {
+    public synchronized void apply(ClusterMap read) {
         if (read.epoch() > map.epoch()) {
             map = read;
             latest.keySet()
@@ -33,18 +33,18 @@ public final class NodesFold {
      *
      * @param atMs the log timestamp, in Unix ms
      */
-    public void apply(Heartbeat heartbeat, long atMs) {
+    public synchronized void apply(Heartbeat heartbeat, long atMs) {
         if (map.node(heartbeat.node()).isPresent()) {
             latest.put(heartbeat.node(), new ReceivedHeartbeat(heartbeat, atMs));
         }
     }
 
-    public ClusterMap map() {
+    public synchronized ClusterMap map() {
         return map;
     }
 
     /** Returns the nodes in id order, excluding removed ones. */
-    public List<NodeStatus> nodes() {
+    public synchronized List<NodeStatus> nodes() {
         return map.nodes().stream()
                 .filter(node -> !node.hasAdminState(AdminStateKind.REMOVED))
                 .map(node -> {

@@ -30,7 +30,7 @@ export async function overview(container, parameters, signal) {
 const present = status => [
   status.reasons.map(reason => el('p', {class: 'reason ' + status.state}, reason)),
   status.activeAlerts.length > 0 && card('Active alerts', status.activeAlerts.map(alert)),
-  status.nodes && [
+  status.nodes.length > 0 && [
     el('div', {class: 'figures'}, figures(status)),
     el('div', {class: 'columns'}, card('Cluster map', clusterMap(status.nodes, status.atMs)),
       el('div', {}, toleranceCard(status), card('Redundancy', histogram(status.redundancy)))),
@@ -57,20 +57,22 @@ function healthFigure(nodes) {
 
 function figures(status) {
   const redundancy = status.redundancy;
+  const unprotected = redundancy?.classes.some(one => one.shards === 1);
   const used = status.capacity.usedBytes / Math.max(1, status.capacity.totalBytes);
   return [
     healthFigure(status.nodes),
     redundancy && figure('Chunks', number(redundancy.chunks),
       redundancy.lost ? plural(redundancy.lost, 'chunk') + ' cannot be read'
         : redundancy.degraded ? number(redundancy.degraded) + ' degraded'
-          : redundancy.settling ? `${number(redundancy.settling)} with writes in flight` : 'all fully redundant',
-      redundancy.lost ? 'bad' : redundancy.degraded ? 'warn' : ''),
+          : unprotected ? 'some have no redundancy'
+            : redundancy.settling ? `${number(redundancy.settling)} with writes in flight` : 'no shards missing',
+      redundancy.lost ? 'bad' : redundancy.degraded || unprotected ? 'warn' : ''),
     figure('Used', percent(used), `${bytes(status.capacity.usedBytes)} of ${bytes(status.capacity.totalBytes)}`, fullness(used)),
     status.stored && figure('Stored', bytes(status.stored.bytes),
       `${plural(status.stored.objects, 'object')}, ${plural(status.stored.buckets, 'bucket')}`),
     status.encoding?.bytesLeft ? figure('To re-encode', bytes(status.encoding.bytesLeft), 'in an earlier scheme') : null,
     status.logReplicas && figure('Log replicas', `${status.logReplicas.inSync} of ${status.logReplicas.count}`,
-      status.logReplicas.summary.split('; ').slice(1).join('; '), status.logReplicas.inSync < status.logReplicas.count ? 'warn' : ''),
+      'in sync', status.logReplicas.inSync < status.logReplicas.count ? 'warn' : ''),
     figure('Under repair', number(status.repair.inFlight),
       `${plural(status.repair.rebuiltInMinute, 'shard')} rebuilt in the last minute`, status.repair.failedInMinute ? 'warn' : ''),
   ];
@@ -83,11 +85,11 @@ function histogram(redundancy) {
     const most = Math.max(...one.levels.map(level => level.chunks));
     return el('div', {class: 'levels'}, el('h3', {}, `${one.name}, ${one.shards} shards`),
       one.levels.map(level => {
-        const fullyRedundant = level.available === level.shards;
+        const fullyRedundant = level.available === level.shards && level.lossesSurvived > 0;
         const kind = level.settling ? 'settling' : fullyRedundant ? 'good' : level.lossesSurvived < 0 ? 'bad'
           : level.lossesSurvived === 0 ? 'critical' : 'warn';
         const meaning = level.settling ? 'writes in flight' : level.lossesSurvived < 0 ? 'cannot be read'
-          : `survive any ${level.lossesSurvived} losses`;
+          : plural(level.lossesSurvived, 'spare shard');
         return el('div', {class: 'level ' + kind},
           el('span', {class: 'of'}, `${level.available} of ${level.shards}`),
           el('span', {class: 'bar'}, el('span', {style: {width: Math.max(1, level.chunks / most * 100) + '%'}})),

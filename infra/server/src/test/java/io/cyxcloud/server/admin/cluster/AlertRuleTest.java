@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.server.config.Yaml;
 import io.cyxcloud.server.metrics.DeployedQuery;
+import io.cyxcloud.server.status.core.ClusterStatus;
 import io.cyxcloud.server.status.core.HealthVerdict;
 import java.io.IOException;
 import java.util.HashMap;
@@ -33,7 +34,9 @@ class AlertRuleTest {
 
     @Test
     void anUnreachableClusterIsAnAlert() {
-        assertThat(AlertRule.active(HealthVerdict.unreachable("no brokers"), null))
+        assertThat(
+                        AlertRule.active(
+                                ClusterStatus.unknown(0, HealthVerdict.unreachable("no brokers"))))
                 .extracting(AlertRule.Active::name)
                 .containsExactly("CyxCloudUnavailable");
     }

@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -42,14 +41,6 @@ class DiskAdviceTest {
                 .contains("m1-d1 has a disk problem");
     }
 
-    @Test
-    void namesTheOnlyDiskOfOneOfTwoMachines() {
-        assertThat(DiskAdvice.soleDisk(map("m1-d1", "m1-d2", "m2-d1")).orElseThrow())
-                .contains("losing m2-d1", "--resume m2");
-        assertThat(DiskAdvice.soleDisk(map("m1-d1", "m1-d2", "m2-d1", "m2-d2"))).isEmpty();
-        assertThat(DiskAdvice.soleDisk(map("m1-d1", "m2-d1", "m3-d1"))).isEmpty();
-    }
-
     private static Optional<String> obstacle(
             long countAgeMs, int parityShards, int availableCount, int replicaCount) {
         AdminState removed = new AdminState(AdminStateKind.REMOVED, 1, NOW_MS - 60_000, 0);
@@ -60,11 +51,6 @@ class DiskAdviceTest {
         var count = new ChunkCount(coding, availableCount, availableCount - 1, false, 1, 1);
         return DiskAdvice.obstacle(
                 map, RedundancySummary.of(List.of(count), countAgeMs), log(replicaCount), NOW_MS);
-    }
-
-    private static ClusterMap map(String... disks) {
-        return new ClusterMap(
-                1, Stream.of(disks).map(disk -> node(disk, NodeHealth.HEALTHY, null)).toList());
     }
 
     private static NodeInfo node(String disk, NodeHealth health, @Nullable AdminState state) {

@@ -3,6 +3,7 @@ package io.cyxcloud.server.status.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.integrity.Alert;
+import io.cyxcloud.server.status.core.LogRedundancy.Loss;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -17,17 +18,19 @@ class LogRedundancyTest {
             delimiter = '|',
             textBlock =
                     """
-                    a   | 1 | no redundancy
-                    aa  | 2 | losing one replica loses nothing, but stops writes
-                    aaa | 2 | any one replica may fail, but not their machine
-                    ab  | 2 | losing one machine loses nothing, but stops writes
-                    aab | 3 | losing one machine loses nothing, but stops writes
-                    abc | 2 | any one machine may fail
-                    abC | 2 | losing one machine loses nothing, but stops writes
-                    aaB | 3 | writes are rejected
+                    a   | 1 | DATA_LOST   | DATA_LOST
+                    aa  | 2 | WRITES_STOP | DATA_LOST
+                    aaa | 2 | SURVIVED    | DATA_LOST
+                    ab  | 2 | WRITES_STOP | WRITES_STOP
+                    aab | 3 | WRITES_STOP | WRITES_STOP
+                    abc | 2 | SURVIVED    | SURVIVED
+                    abc | 1 | DATA_LOST   | DATA_LOST
+                    abC | 2 | WRITES_STOP | WRITES_STOP
+                    aaB | 3 | WRITES_STOP | DATA_LOST
                     """)
-    void statesWhatMayFail(String hosts, int minInSync, String tolerance) {
-        assertThat(log(hosts, minInSync).summary()).endsWith("; " + tolerance);
+    void ratesTheWorstLoss(String hosts, int minInSync, Loss replica, Loss host) {
+        assertThat(log(hosts, minInSync).replicaLoss()).isEqualTo(replica);
+        assertThat(log(hosts, minInSync).hostLoss()).isEqualTo(host);
     }
 
     @Test
@@ -36,11 +39,11 @@ class LogRedundancyTest {
         assertThat(log("abC", 2).alert().map(Alert::critical)).hasValue(false);
         assertThat(log("aB", 2).alert().map(Alert::critical)).hasValue(true);
         assertThat(log("abC", 2).summary())
-                .startsWith("2 of 3 replicas in sync on r0, r1, r2 (down);");
+                .isEqualTo("2 of 3 replicas in sync on r0, r1, r2 (down)");
     }
 
     /** Each letter is a replica's host. A capital letter is a replica that is down. */
-    private static LogRedundancy log(String hosts, int minInSync) {
+    static LogRedundancy log(String hosts, int minInSync) {
         List<LogRedundancy.Replica> replicas =
                 IntStream.range(0, hosts.length())
                         .mapToObj(id -> {

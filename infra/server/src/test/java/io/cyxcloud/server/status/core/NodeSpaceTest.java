@@ -47,8 +47,7 @@ final class NodeSpaceTest {
                         .toList());
     }
 
-    private static Heartbeat heartbeat(
-            int node, long usedBytes, long availableBytes, String degraded) {
+    static Heartbeat heartbeat(int node, long usedBytes, long availableBytes, String degraded) {
         return new Heartbeat(
                 new NodeId("n" + node),
                 new NodeLocation("dc", "r"),

@@ -212,11 +212,11 @@ class StatusFoldsTest {
                 .isEqualTo(
                         new HealthVerdict(State.DEGRADED, List.of("3 chunks are missing shards")));
         assertThat(verdict(NodeHealth.FAILED, 14, count("STANDARD", 14, 14, 4, 3)))
-                .isEqualTo(new HealthVerdict(State.DEGRADED, List.of("1 node has failed")));
+                .isEqualTo(new HealthVerdict(State.DEGRADED, List.of("1 node has failed: n00")));
         assertThat(verdict(NodeHealth.DEGRADED, 14, count("STANDARD", 14, 14, 4, 3)))
                 .isEqualTo(
                         new HealthVerdict(
-                                State.DEGRADED, List.of("1 node is slow or unreachable")));
+                                State.DEGRADED, List.of("1 node is slow or unreachable: n00")));
         assertThat(verdict(NodeHealth.HEALTHY, 14, count("STANDARD", 14, 9, -1, 1)))
                 .isEqualTo(new HealthVerdict(State.UNAVAILABLE, List.of("1 chunk cannot be read")));
     }

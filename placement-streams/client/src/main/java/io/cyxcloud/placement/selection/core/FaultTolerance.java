@@ -34,6 +34,11 @@ public record FaultTolerance(
      * those that are currently unavailable.
      */
     public static FaultTolerance of(ClusterMap map, StorageClass storageClass) {
+        return of(map, storageClass, storageClass.scheme().family().lossesSurvived());
+    }
+
+    /** Computes it for a chunk that survives the loss of only {@code losses} more shards. */
+    public static FaultTolerance of(ClusterMap map, StorageClass storageClass, int losses) {
         NodeTree tree = Placement.usableNodes(map, storageClass);
         SpreadLimits limits = Placement.limits(map, storageClass);
         String rejection = Placement.rejection(tree, storageClass, limits);
@@ -57,7 +62,6 @@ public record FaultTolerance(
                 rack.children().forEach(host -> inHosts.add(Math.min(shards, host.slots(limits))));
             }
         }
-        int losses = storageClass.scheme().family().lossesSurvived();
         return new FaultTolerance(
                 losses,
                 toleratedFailures(inHosts, losses),
@@ -82,7 +86,7 @@ public record FaultTolerance(
      * Returns how many of the fullest failure domains can fail without losing more than {@code
      * losses} shards.
      */
-    static int toleratedFailures(List<Integer> shardsMax, int losses) {
+    public static int toleratedFailures(List<Integer> shardsMax, int losses) {
         List<Integer> fullest = shardsMax.stream().sorted(Comparator.reverseOrder()).toList();
         int lost = 0;
         int count = 0;

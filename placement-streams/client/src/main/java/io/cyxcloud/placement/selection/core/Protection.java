@@ -8,33 +8,28 @@ import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.SpreadLimits;
 import io.cyxcloud.events.value.StorageClass;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.ToIntFunction;
-import java.util.stream.Stream;
+import java.util.function.ToLongFunction;
 
 /**
  * What STANDARD provides on a cluster whose members are all up and whose chunks are fully
- * redundant. The banner, the status and the console show it. It covers the shards only, not the
- * event log.
+ * redundant. It covers the shards only, so it is one input to the statement of what may fail.
  *
  * @param scheme the scheme of new writes, such as {@code RS(2,2)}
  * @param rawBytes the capacity of all members, with each shared file system counted once
  * @param usableBytes how much data fits with all its shards
  * @param domains one entry per kind of failure domain, from disks to datacenters
  * @param sharedFileSystems the groups of nodes that share a file system, and so fail together
- * @param earlierSchemes the other schemes in which data is still stored
  */
 public record Protection(
         String scheme,
         long rawBytes,
         long usableBytes,
         List<Domains> domains,
-        List<List<String>> sharedFileSystems,
-        List<String> earlierSchemes) {
+        List<List<String>> sharedFileSystems) {
     /**
      * The tolerance for one kind of failure domain.
      *
@@ -47,46 +42,50 @@ public record Protection(
     public Protection {
         domains = List.copyOf(domains);
         sharedFileSystems = List.copyOf(sharedFileSystems);
-        earlierSchemes = List.copyOf(earlierSchemes);
     }
 
     /** Describes the protection of new data. */
     public static Protection of(ClusterMap map) {
-        return of(map, List.of());
+        return of(map, NodeInfo::capacityBytes);
     }
 
     /**
-     * Describes the protection of all data.
-     *
-     * @param storedSchemes the schemes of STANDARD in which data is stored; the weakest counts
+     * Like {@link #of(ClusterMap)}, given the bytes that shards may take on each node's file
+     * system.
      */
-    public static Protection of(ClusterMap map, Collection<RedundancyScheme> storedSchemes) {
+    public static Protection of(ClusterMap map, ToLongFunction<NodeInfo> capacityBytes) {
         StorageClass standard = StandardClass.of(map);
         RedundancyScheme scheme = standard.scheme();
         NodeTree members = StandardClass.memberTree(map, standard);
         SpreadLimits limits = SpreadRules.limits(members, standard);
-        List<RedundancyScheme> earlier =
-                storedSchemes.stream().filter(other -> !other.equals(scheme)).distinct().toList();
-        List<FaultTolerance> tolerances =
-                Stream.concat(Stream.of(scheme), earlier.stream())
-                        .map(stored -> FaultTolerance.of(map, standard.withScheme(stored)))
-                        .toList();
+        NodeTree space =
+                NodeTree.of(
+                        members.nodes().stream().map(node -> sized(node, capacityBytes)).toList());
+        FaultTolerance tolerance = FaultTolerance.of(map, standard);
         List<Domains> domains = new ArrayList<>();
         for (FailureDomain kind : List.of(FailureDomain.values()).reversed()) {
             domains.add(
                     new Domains(
                             kind,
                             members.domains(kind).size(),
-                            tolerances.stream().mapToInt(one -> one.of(kind)).min().orElseThrow(),
+                            tolerance.of(kind),
                             writesSurvive(members, kind, scheme.writeQuorum(), limits.host())));
         }
         return new Protection(
                 scheme.family().label(),
-                Math.round(members.capacityBytes()),
-                members.usableBytes(scheme, limits),
+                Math.round(space.capacityBytes()),
+                space.usableBytes(scheme, limits),
                 domains,
-                sharedFileSystems(members.nodes()),
-                earlier.stream().map(other -> other.family().label()).sorted().toList());
+                sharedFileSystems(members.nodes()));
+    }
+
+    private static NodeInfo sized(NodeInfo node, ToLongFunction<NodeInfo> bytes) {
+        return new NodeInfo(
+                node.id(),
+                node.location(),
+                node.endpoint(),
+                bytes.applyAsLong(node),
+                node.health());
     }
 
     /** Returns the tolerance for one kind of failure domain. */
@@ -94,7 +93,7 @@ public record Protection(
         return domains.stream().filter(entry -> entry.kind() == kind).findFirst().orElseThrow();
     }
 
-    /** Returns the description as sentences, one per line. */
+    /** Describes the scheme and the capacity, one sentence per line. */
     public List<String> lines() {
         int disks = of(FailureDomain.DISK).count();
         if (disks == 0) {
@@ -102,53 +101,18 @@ public record Protection(
         }
         List<String> lines = new ArrayList<>();
         lines.add(
-                "STANDARD is %s on %s of %s: %s usable of %s."
+                "STANDARD is %s on %s of %s: %s usable."
                         .formatted(
                                 scheme,
                                 counted(disks, FailureDomain.DISK),
                                 counted(of(FailureDomain.HOST).count(), FailureDomain.HOST),
-                                sizeText(usableBytes),
-                                sizeText(rawBytes)));
-        if (disks == 1) {
-            lines.add("There is no redundancy: if the disk fails, all data is lost. Add a disk.");
-        } else {
-            String data = losses(Domains::dataSurvives);
-            String writes = losses(Domains::writesSurvive);
-            lines.add(
-                    data.isEmpty()
-                            ? "Some data has no redundancy: it is lost if one disk fails."
-                            : "Data survives the loss of " + data + ".");
-            lines.add(
-                    writes.isEmpty()
-                            ? "Writes need every disk."
-                            : "Writes continue after the loss of " + writes + ".");
-        }
+                                sizeText(usableBytes)));
         for (List<String> nodes : sharedFileSystems) {
             lines.add(
                     String.join(", ", nodes)
                             + " share one file system: they fail together, and its capacity is counted once.");
         }
-        if (!earlierSchemes.isEmpty()) {
-            lines.add(
-                    "Older data is still stored as "
-                            + String.join(", ", earlierSchemes)
-                            + " until it is re-encoded.");
-        }
         return lines;
-    }
-
-    /** Lists the tolerated losses, without kinds whose domains equal those of the narrower kind. */
-    private String losses(ToIntFunction<Domains> tolerated) {
-        List<String> parts = new ArrayList<>();
-        int narrowerCount = 0;
-        for (Domains entry : domains) {
-            int count = tolerated.applyAsInt(entry);
-            if (count > 0 && entry.count() != narrowerCount) {
-                parts.add("any " + counted(count, entry.kind()));
-            }
-            narrowerCount = entry.count();
-        }
-        return String.join(" or ", parts);
     }
 
     private static String sizeText(long bytes) {
@@ -157,7 +121,8 @@ public record Protection(
                 Locale.ROOT, "%.1f %ciB", bytes / Math.pow(1_024, power), " KMGTP".charAt(power));
     }
 
-    private static String counted(int count, FailureDomain kind) {
+    /** Returns text such as {@code 2 disks}. */
+    public static String counted(int count, FailureDomain kind) {
         return count + " " + kind.name().toLowerCase(Locale.ROOT) + (count == 1 ? "" : "s");
     }
 

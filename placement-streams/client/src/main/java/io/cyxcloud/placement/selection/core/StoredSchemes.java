@@ -3,7 +3,6 @@ package io.cyxcloud.placement.selection.core;
 import io.cyxcloud.events.query.ChunkCoding;
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -67,14 +66,5 @@ public record StoredSchemes(List<Entry> entries) {
     /** Returns the bytes that are still to be re-encoded, without parity. */
     public long bytesLeft() {
         return outdated().stream().mapToLong(Entry::dataBytes).sum();
-    }
-
-    /** Returns the outdated schemes of the data that is not bound to a region. */
-    public List<RedundancyScheme> earlierSchemes() {
-        return outdated().stream()
-                .map(Entry::coding)
-                .filter(coding -> coding.datacenters().isEmpty())
-                .map(ChunkCoding::scheme)
-                .toList();
     }
 }

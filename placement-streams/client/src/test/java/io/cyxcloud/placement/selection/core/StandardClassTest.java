@@ -113,16 +113,7 @@ class StandardClassTest {
     @Test
     void describesTheCluster() {
         assertThat(Protection.of(map(hosts(2, 2, 2))).lines())
-                .containsExactly(
-                        "STANDARD is RS(3,3) on 6 disks of 3 hosts: 3.0 TiB usable of 6.0 TiB.",
-                        "Data survives the loss of any 3 disks or any 1 host.",
-                        "Writes continue after the loss of any 2 disks or any 1 host.");
-        assertThat(Protection.of(map(hosts(1, 1))).lines()).contains("Writes need every disk.");
-        assertThat(Protection.of(map(hosts(1))).lines().getLast()).contains("no redundancy");
-        assertThat(
-                        Protection.of(map(hosts(4)), List.of(RedundancyScheme.reedSolomon(1, 0)))
-                                .lines())
-                .anyMatch(line -> line.contains("no redundancy"));
+                .containsExactly("STANDARD is RS(3,3) on 6 disks of 3 hosts: 3.0 TiB usable.");
         assertThat(Protection.of(ClusterMap.EMPTY).lines())
                 .containsExactly("There are no disks yet.");
     }

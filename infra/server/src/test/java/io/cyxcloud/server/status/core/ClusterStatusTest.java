@@ -1,0 +1,125 @@
+package io.cyxcloud.server.status.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
+import io.cyxcloud.events.query.ChunkCoding;
+import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.server.status.StatusJson;
+import io.cyxcloud.server.status.core.HealthVerdict.State;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClusterStatusTest {
+    private @Nullable LogRedundancy log = LogRedundancyTest.log("aaa", 2);
+    private List<String> findings = List.of();
+    private String fileSystem = "";
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    a      | a   | 1 | 1 | 0 | 1 | There is no redundancy
+                    aa     | aa  | 2 | 1 | 1 | 2 | of any 1 disk, but service may stop.
+                    aaaa   | aaa | 2 | 2 | 2 | 4 | Service and all acknowledged writes survive the loss of any 1 disk.
+                    aaaa   | aaa | 2 | 1 | 0 | 1 | Some data has no redundancy
+                    aaaa   | a   | 1 | 2 | 2 | 4 | The log has no redundancy
+                    aaaa   | aaA | 2 | 2 | 2 | 4 | of any 1 disk, but service may stop.
+                    aaaA   | aaa | 2 | 2 | 2 | 4 | of any 1 disk, but service may stop.
+                    aaAA   | aaa | 2 | 2 | 2 | 4 | Some data has no redundancy
+                    aaaa   | aaa | 2 | 2 | 2 | 1 | some data cannot be read
+                    aabb   | aab | 3 | 2 | 2 | 4 | of any 2 disks or any 1 host, but service may stop.
+                    aaaabb | aab | 3 | 2 | 2 | 4 | of any 2 disks, but service may stop.
+                    aabbcc | abc | 2 | 3 | 3 | 6 | of any 1 disk or any 1 host.
+                    aabbcc | abc | 2 | 3 | 3 | 4 | of any 1 disk.
+                    aabbcc | abc | 2 | 1 | 1 | 2 | of any 1 disk.
+                    """)
+    void statesTheLeastThatShardsAndLogTolerate(
+            String disks, String replicas, int minInSync, int k, int m, int shards, String text) {
+        log = LogRedundancyTest.log(replicas, minInSync);
+        assertThat(status(disks, k, m, shards).summary().getFirst()).contains(text);
+    }
+
+    @Test
+    void isNotHealthyWithAFindingOrAnUnknownLog() {
+        assertThat(fourDisks().verdict().state()).isEqualTo(State.HEALTHY);
+        findings = List.of("m2 cannot reach m3");
+        assertThat(fourDisks().verdict()).isEqualTo(new HealthVerdict(State.DEGRADED, findings));
+        assertThat(fourDisks().summary().getFirst()).endsWith("service may stop.");
+        findings = List.of();
+        log = null;
+        assertThat(fourDisks().verdict().state()).isEqualTo(State.DEGRADED);
+        assertThat(fourDisks().summary().getFirst()).contains("unknown");
+    }
+
+    @Test
+    void anUnknownStatusHasTheSameFields() {
+        var json = StatusJson.of(ClusterStatus.unknown(0, HealthVerdict.unreachable("starting")));
+        assertThat(json.path("reasons")).hasSize(1);
+        assertThat(json.fieldNames()).toIterable().contains("nodes", "redundancy", "logReplicas");
+    }
+
+    @Test
+    void capacityIsUsedPlusFreeSpace() {
+        assertThat(fourDisks().capacityBytes()).isEqualTo(4 * (10 + 60));
+        assertThat(status("aaaA", 2, 2, 4).capacityBytes()).isEqualTo(3 * (10 + 60));
+        fileSystem = "shared";
+        assertThat(fourDisks().capacityBytes()).isEqualTo(4 * 10 + 60);
+        assertThat(fourDisks().protection().usableBytes()).isEqualTo(50);
+    }
+
+    private ClusterStatus fourDisks() {
+        return status("aaaa", 2, 2, 4);
+    }
+
+    /**
+     * Each letter is a disk's host, and a capital letter is a silent disk. The first disks have one
+     * shard of 10 bytes each, and all have 60 of 1,000 bytes free.
+     */
+    private ClusterStatus status(String disks, int k, int m, int shards) {
+        List<NodeStatus> nodes = new ArrayList<>();
+        for (int i = 0; i < disks.length(); i++) {
+            String host = "m" + (Character.toLowerCase(disks.charAt(i)) - 'a' + 1);
+            boolean silent = Character.isUpperCase(disks.charAt(i));
+            var info =
+                    new NodeInfo(
+                            new NodeId(host + "-d" + (i + 1)),
+                            new NodeLocation("dc", "r", host, fileSystem),
+                            new NodeEndpoint(host, 1),
+                            1_000,
+                            silent ? NodeHealth.SUSPECTED : NodeHealth.HEALTHY);
+            nodes.add(
+                    new NodeStatus(
+                            info, NodeSpaceTest.heartbeat(i, i < shards ? 10 : 0, 60, ""), 0));
+        }
+        var coding = new ChunkCoding("STANDARD", RedundancyScheme.reedSolomon(k, m), List.of());
+        var count = new ChunkCount(coding, shards, shards - k, false, 1, 10L * k);
+        return new ClusterStatus(
+                0,
+                new ClusterMap(1, nodes.stream().map(NodeStatus::info).toList()),
+                nodes,
+                RedundancySummary.of(List.of(count), 0),
+                null,
+                null,
+                List.of(),
+                0,
+                0,
+                new LogRates(0, 0),
+                CheckpointStatus.NONE,
+                log,
+                List.of(),
+                HealthVerdict.of(List.of(), findings));
+    }
+}
