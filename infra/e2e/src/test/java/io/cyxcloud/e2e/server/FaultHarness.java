@@ -100,7 +100,7 @@ final class FaultHarness implements AutoCloseable {
         inject(fault, victim(1 + random.nextInt(layout.diskCount())));
     }
 
-    /** Injects a fault, ends it, and runs all checks. */
+    /** Injects a fault, ends it, and runs all checks but the slow {@link #audit}. */
     void inject(Fault fault, Injection victim) throws Exception {
         assertThat(fault.appliesTo(layout)).as("%s applies to %s", fault, layout).isTrue();
         VerifiedLoad load = cluster.load();
@@ -119,10 +119,14 @@ final class FaultHarness implements AutoCloseable {
         int failedCount = load.takeFailedCount();
 
         registers().check();
-        health.awaitIntactShards();
         health.awaitReportedHealthy();
         health.awaitTruthfulProbes();
         recordOutage(fault, excess.isNegative() ? Duration.ZERO : excess, failedCount);
+    }
+
+    /** Waits until all shards are intact. Call it before damaging the shards of another disk. */
+    void audit() {
+        health.awaitIntactShards();
     }
 
     /** Stops the load and checks it once more. Only the long profile asserts the times (D446). */

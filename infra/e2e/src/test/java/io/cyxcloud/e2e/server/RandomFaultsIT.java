@@ -1,6 +1,7 @@
 package io.cyxcloud.e2e.server;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,19 +24,22 @@ class RandomFaultsIT {
     void survives(String layout, @TempDir Path directory) throws Exception {
         String faults = System.getProperty("faults", "10");
         try (FaultHarness harness = new FaultHarness(directory, layout)) {
+            List<String> items =
+                    faults.matches("\\d+")
+                            ? harness.randomFaults(Integer.parseInt(faults)).stream()
+                                    .map(Fault::name)
+                                    .toList()
+                            : List.of(faults.split(","));
             harness.start();
-            for (String item : faults.split(",", -1)) {
+            for (String item : items) {
                 String[] parts = item.split("@", 2);
-                if (item.matches("\\d+")) {
-                    for (Fault fault : harness.randomFaults(Integer.parseInt(item))) {
-                        harness.inject(fault);
-                    }
-                } else if (parts.length == 1) {
-                    harness.inject(Fault.valueOf(item));
+                Fault fault = Fault.valueOf(parts[0]);
+                if (parts.length == 1) {
+                    harness.inject(fault);
                 } else {
-                    harness.inject(
-                            Fault.valueOf(parts[0]), harness.victim(Integer.parseInt(parts[1])));
+                    harness.inject(fault, harness.victim(Integer.parseInt(parts[1])));
                 }
+                harness.audit();
             }
             harness.finish();
             ServerFaultsIT.findsPlantedDefects(harness);
