@@ -498,11 +498,11 @@ public final class ShardEngine implements AutoCloseable {
                 interrupted = true;
             }
         }
-        try {
+        // An open file would keep a failed disk from being unmounted.
+        try (files;
+                log) {
             files.ensureHeadroom(0);
             index.flush();
-            log.close();
-            files.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {

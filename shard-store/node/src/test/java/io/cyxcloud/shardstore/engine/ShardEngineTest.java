@@ -351,6 +351,22 @@ final class ShardEngineTest {
     }
 
     @Test
+    void closesItsSegmentsEvenIfTheIndexCannotBeFlushed() throws IOException {
+        assertStored(TestShards.put(engine, BIG));
+        assertThat(TestShards.read(engine, BIG, 0, 1)).hasSize(1);
+        TestDirectories.delete(directory.resolve("index"));
+
+        assertThatThrownBy(engine::close).hasMessageContaining("index");
+
+        String segment = TestDirectories.segment(directory, 0).toRealPath().toString();
+        try (var descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+            for (Path descriptor : descriptors) {
+                assertThat(descriptor.toFile().getCanonicalPath()).isNotEqualTo(segment);
+            }
+        }
+    }
+
+    @Test
     void closeFinishesAcceptedWrites() {
         List<CompletableFuture<Void>> puts = new ArrayList<>();
         for (int number = 0; number < 100; number++) {
