@@ -3,6 +3,8 @@ package io.cyxcloud.server.broker.recovery;
 import io.cyxcloud.server.broker.recovery.core.PartitionCopy;
 import io.cyxcloud.server.broker.recovery.core.PartitionCopy.Run;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
@@ -255,6 +257,12 @@ final class PartitionScan {
             } catch (NoSuchFileException e) {
                 isIntact = false;
                 followsDamage = true;
+            } catch (FileSystemException | ClosedChannelException e) {
+                throw e; // a lack of descriptors or an interrupt is no damage
+            } catch (IOException e) { // a bad sector, which must not be cut off like a torn write
+                isIntact = false;
+                followsDamage = true;
+                durableEnd = Math.max(durableEnd, end + 1);
             }
             if (partition.compacted()
                     && !isLast()

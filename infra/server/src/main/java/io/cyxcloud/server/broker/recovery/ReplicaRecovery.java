@@ -44,8 +44,8 @@ public final class ReplicaRecovery {
 
     /** Decides whether enough replicas have responded. */
     public interface Quorum {
-        /** Returns why a majority, or all, of these voters cannot be read now. */
-        Optional<String> missing(Set<Integer> voters, boolean needsAll);
+        /** Returns why a majority, or all, of the voters are not among these peers. */
+        Optional<String> missing(Set<Integer> voters, List<Peer> peers, boolean needsAll);
     }
 
     /** The replica must not start. No record was discarded, and the attempt may be repeated. */
@@ -87,7 +87,7 @@ public final class ReplicaRecovery {
 
     public ReplicaRecovery(ReplicaFiles files, List<Peer> peers, Quorum quorum) {
         this.files = files;
-        this.peers = List.copyOf(peers);
+        this.peers = new ArrayList<>(peers);
         this.quorum = quorum;
     }
 
@@ -190,8 +190,16 @@ public final class ReplicaRecovery {
     private List<List<Source>> describe(List<Suffix> suffixes) throws IOException {
         List<List<Source>> sources = new ArrayList<>();
         suffixes.forEach(_ -> sources.add(new ArrayList<>()));
-        for (Peer peer : peers) {
-            List<PartitionCopy> copies = peer.files().describe(suffixes);
+        for (Peer peer : List.copyOf(peers)) {
+            List<PartitionCopy> copies;
+            try {
+                copies = peer.files().describe(suffixes);
+            } catch (IOException e) { // one failing disk must not keep the others from starting
+                LOG.warn("cannot compare {} with another replica: {}", files.root(), e.toString());
+                peers.remove(peer);
+                require(false, "");
+                continue;
+            }
             for (int i = 0; i < suffixes.size(); i++) {
                 if (copies.get(i).end() > 0) {
                     sources.get(i)
@@ -331,7 +339,7 @@ public final class ReplicaRecovery {
     }
 
     private void require(boolean needsAll, String context) throws IncompleteException {
-        Optional<String> missing = quorum.missing(voters, needsAll);
+        Optional<String> missing = quorum.missing(voters, peers, needsAll);
         if (missing.isPresent()) {
             throw new IncompleteException(
                     context + missing.get(), IncompleteException.Kind.PEER_MISSING);

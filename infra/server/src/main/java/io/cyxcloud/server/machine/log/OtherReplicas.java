@@ -78,7 +78,7 @@ final class OtherReplicas implements ReplicaRecovery.Quorum {
     }
 
     @Override
-    public Optional<String> missing(Set<Integer> voters, boolean needsAll) {
+    public Optional<String> missing(Set<Integer> voters, List<Peer> peers, boolean needsAll) {
         Set<DiskName> disks =
                 voters.stream().map(BrokerIds::disk).collect(Collectors.toCollection(HashSet::new));
         // The first replica may have lost the very records that added the other voters.
@@ -89,10 +89,14 @@ final class OtherReplicas implements ReplicaRecovery.Quorum {
         }
         List<DiskName> absent =
                 expected.keySet().stream()
-                        .filter(disk -> disks.contains(disk) && !responded.containsKey(disk))
+                        .filter(disk -> disks.contains(disk) && find(disk, peers).isEmpty())
                         .collect(Collectors.toCollection(ArrayList::new));
         long presentCount =
-                disks.stream().filter(disk -> disk.equals(self) || hasReplica(disk)).count();
+                disks.stream()
+                        .filter(disk ->
+                                disk.equals(self)
+                                        || find(disk, peers).filter(this::hasReplica).isPresent())
+                        .count();
         if (needsAll) {
             return absent.isEmpty()
                     ? Optional.empty()
@@ -123,8 +127,11 @@ final class OtherReplicas implements ReplicaRecovery.Quorum {
                                         .formatted(self)));
     }
 
-    private boolean hasReplica(DiskName disk) {
-        Peer peer = responded.get(disk);
-        return peer != null && peer.summary().clusterId().equals(roster.log().kafkaClusterId());
+    private Optional<Peer> find(DiskName disk, List<Peer> peers) {
+        return Optional.ofNullable(responded.get(disk)).filter(peers::contains);
+    }
+
+    private boolean hasReplica(Peer peer) {
+        return peer.summary().clusterId().equals(roster.log().kafkaClusterId());
     }
 }

@@ -127,6 +127,26 @@ class ReplicaRecoveryTest {
     }
 
     @Test
+    void aSegmentThatCannotBeReadIsReplaced() throws IOException {
+        create(false);
+        Path segment = replicas.getFirst().segments(PLAIN).getLast();
+        Files.delete(segment);
+        Files.createSymbolicLink(segment, directory); // it opens, but every read fails
+        recoverAll();
+    }
+
+    @Test
+    void aPeerThatFailsIsLeftOut() throws IOException {
+        create(true);
+        TestReplica own = replicas.getFirst();
+        corrupt(own, PLAIN, 3);
+        List<Peer> peers = peers(own, replicas);
+        Files.createDirectory(replicas.removeLast().root().resolve(ReplicaFiles.STARTS));
+        assertThat(recover(own, peers, 3)).hasSize(1);
+        assertIntact();
+    }
+
+    @Test
     void aLostTailNeedsEveryVoterButAGapDoesNot() throws IOException {
         create(true);
         TestReplica own = replicas.getFirst();
@@ -222,23 +242,29 @@ class ReplicaRecoveryTest {
     }
 
     private void recover(TestReplica own, List<TestReplica> reachable) throws IOException {
+        var _ = recover(own, peers(own, reachable), replicas.size());
+    }
+
+    private static List<String> recover(TestReplica own, List<Peer> peers, int voterCount)
+            throws IOException {
+        return new ReplicaRecovery(
+                        own.files(),
+                        peers,
+                        (_, read, needsAll) ->
+                                Optional.of("one is away")
+                                        .filter(_ -> needsAll && read.size() + 1 < voterCount))
+                .run(false);
+    }
+
+    private static List<Peer> peers(TestReplica own, List<TestReplica> reachable)
+            throws IOException {
         List<Peer> peers = new ArrayList<>();
         for (TestReplica other : reachable) {
             if (!other.equals(own)) {
                 peers.add(new Peer(other.files(), other.files().summary()));
             }
         }
-        var _ =
-                new ReplicaRecovery(
-                                own.files(),
-                                peers,
-                                (_, needsAll) ->
-                                        Optional.of("one is away")
-                                                .filter(_ ->
-                                                        needsAll
-                                                                && reachable.size()
-                                                                        < replicas.size()))
-                        .run(false);
+        return peers;
     }
 
     private void assertIntact() throws IOException {
