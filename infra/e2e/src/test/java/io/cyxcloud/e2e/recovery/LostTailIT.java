@@ -242,7 +242,6 @@ class LostTailIT {
             putAll(objects, OTHER_BYTES);
             Map<Path, Long> before = files.sizes("cyx.object-commands");
             putAll(objects, OLD_BYTES);
-            run(0, "log", "checkpoint");
             Map<TopicPartition, RecordsToDelete> truncated = new HashMap<>();
             try (LogReader log = new LogReader(cluster.kafka(), Map.of())) {
                 log.beginningOffsets(log.partitions(Topics.OBJECT_COMMANDS.name()))
@@ -259,8 +258,7 @@ class LostTailIT {
         }
         awaitAlert();
 
-        assertThat(run(1, "log", "reconcile", "--yes"))
-                .contains("the backup has records that cyx.object-commands");
+        // A periodic backup step may have saved the lost commands.
         assertThat(reconcile("--accept-loss")).contains("continuing from checkpoints/");
         assertAllHave(OTHER_BYTES);
         run(0, "log", "checkpoint");
@@ -270,6 +268,23 @@ class LostTailIT {
         String export = data.resolve("export").toString();
         assertThat(run(0, "log", "export", "--to", export)).contains("copying checkpoint");
         assertThat(Commands.output("log", "verify", "--from", export)).contains("a checkpoint");
+    }
+
+    @Test
+    @Order(7)
+    void recordsThatOnlyTheBackupHasAreNotDiscarded() throws Exception {
+        Map<Path, Long> before = files.sizes("cyx.object-commands");
+        try (TestBucketClient objects = objects()) {
+            putAll(objects, NEW_BYTES);
+        }
+        run(0, "log", "checkpoint");
+        cluster.roles().stop("broker");
+        files.truncate(before);
+        cluster.roles().start("broker");
+
+        awaitAlert();
+        assertThat(run(1, "log", "reconcile", "--yes"))
+                .contains("the backup has records that cyx.object-commands");
     }
 
     private void assertIntegrityTopicIsTruncated(long interruptedAt) {
