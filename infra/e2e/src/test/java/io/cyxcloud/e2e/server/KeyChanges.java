@@ -52,6 +52,7 @@ final class KeyChanges {
             on.cutPower(() -> assertThat(secrets(on.disk())).isEqualTo(secrets));
 
             on.cluster().load().awaitRound();
+            var _ = on.cluster().awaitStatus(_ -> {}); // the admin API starts after the gateway
             assertThat(admin.call(UserApi.LIST_KEYS, new UserApi.Name(user)).keys())
                     .extracting(UserApi.Key::status)
                     .containsExactly(AccessKeyStatus.INACTIVE);
