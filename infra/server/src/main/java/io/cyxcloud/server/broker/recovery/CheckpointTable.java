@@ -33,6 +33,11 @@ final class CheckpointTable {
         return format(rows).lines().toList().equals(lines) ? rows : Map.of();
     }
 
+    /** Returns whether the file is a well-formed table without rows. */
+    static boolean hasNoRows(Path file) throws IOException {
+        return text(file).equals(format(Map.of()));
+    }
+
     /** Durably replaces the file, unless it already has these rows. */
     static void write(Path file, Map<String, Long> rows) throws IOException {
         boolean isAbsent = rows.isEmpty() && Files.notExists(file);

@@ -103,6 +103,8 @@ final class PartitionScan {
             cover(first, bases.first(), Run.UNKNOWN_EPOCH);
         }
         Map<String, Long> rows = CheckpointTable.read(directory.resolve(EPOCHS));
+        // Kafka drops the last entry too, once all records of a partition are deleted.
+        ignoresEpochs = rows.isEmpty() && CheckpointTable.hasNoRows(directory.resolve(EPOCHS));
         if (rows.keySet().stream().noneMatch(epoch -> epoch.contains(" "))) {
             rows.forEach((epoch, offset) -> epochs.put(offset, Integer.valueOf(epoch)));
         }

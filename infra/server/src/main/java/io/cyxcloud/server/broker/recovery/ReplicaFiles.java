@@ -34,6 +34,7 @@ public record ReplicaFiles(Path root) implements ReplicaSource {
     static final String SYNCED = "recovery-point-offset-checkpoint";
     static final String COMMITTED = "replication-offset-checkpoint";
     static final String TOPIC_ID = "partition.metadata";
+    static final String TOPIC_ID_FORM = "version: 0\ntopic_id: [\\w-]{22}";
 
     /** In Base64, this and one more batch fit a message of the peer API. */
     private static final int READ_BYTES_MAX = 2 << 20;
@@ -192,7 +193,7 @@ public record ReplicaFiles(Path root) implements ReplicaSource {
                         ? CheckpointTable.text(directory(partition).resolve(TOPIC_ID))
                         : "";
         String expected = topicIdText(partition);
-        return stored.matches("version: 0\ntopic_id: [\\w-]{22}")
+        return stored.matches(TOPIC_ID_FORM)
                 && IntStream.range(0, expected.length())
                                 .filter(i -> stored.charAt(i) != expected.charAt(i))
                                 .count()

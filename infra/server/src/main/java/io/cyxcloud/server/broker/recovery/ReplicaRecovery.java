@@ -9,6 +9,7 @@ import io.cyxcloud.server.broker.recovery.ReplicaSource.Suffix;
 import io.cyxcloud.server.broker.recovery.ReplicaSource.Summary;
 import io.cyxcloud.server.broker.recovery.core.PartitionCopy;
 import io.cyxcloud.server.broker.recovery.core.RepairPlan;
+import io.cyxcloud.server.process.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -166,6 +167,7 @@ public final class ReplicaRecovery {
                 scans.add(scanner.open(partition).readFrom(0));
             }
         }
+        clearUnused(scans.stream().map(PartitionScan::directory).toList());
         List<List<Source>> tails =
                 describe(
                         scans.stream()
@@ -183,6 +185,30 @@ public final class ReplicaRecovery {
                     scan,
                     sources,
                     id -> Replicas.contains(state.isr, id) || Replicas.contains(state.elr, id));
+        }
+    }
+
+    /** Kafka also loads the partitions that it is about to discard, and fails on their damage. */
+    private void clearUnused(List<Path> used) throws IOException {
+        for (String name : PartitionScan.names(files.root())) {
+            Path directory = files.root().resolve(name);
+            if (name.endsWith("-delete")) {
+                DirectoryTree.delete(directory);
+            } else if (!used.contains(directory)
+                    && !name.equals(LogPartition.CONTROLLER.toString())) {
+                for (String entry : PartitionScan.names(directory)) {
+                    Path file = directory.resolve(entry);
+                    boolean isMalformedId =
+                            entry.equals(ReplicaFiles.TOPIC_ID)
+                                    && !CheckpointTable.text(file)
+                                            .matches(ReplicaFiles.TOPIC_ID_FORM);
+                    if (isMalformedId
+                            || entry.equals(PartitionScan.EPOCHS)
+                            || entry.endsWith("index")) {
+                        Files.delete(file);
+                    }
+                }
+            }
         }
     }
 

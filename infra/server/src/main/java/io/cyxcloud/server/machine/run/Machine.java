@@ -292,7 +292,8 @@ public final class Machine implements AutoCloseable {
         }
         LogReplicas replicas = logReplicas;
         if (replicas != null) {
-            findings.addAll(replicas.problems());
+            findings.addAll(0, replicas.problems()); // other advice may need a running log
+
             replicas.pending().filter(one -> !findings.contains(one)).ifPresent(findings::add);
         }
         findings.addAll(linkProblems.get());

@@ -60,6 +60,10 @@ class ReplicaRecoveryTest {
     @Test
     void intactFilesAreNotReported() throws IOException {
         create(true);
+        // As after a restart, if all records were deleted but their segment remains.
+        CheckpointTable.write(
+                replicas.getFirst().files().directory(PLAIN).resolve(PartitionScan.EPOCHS),
+                Map.of());
         assertThat(replicas.getFirst().files().findDamage(TOPICS, _ -> true)).isEmpty();
     }
 
@@ -144,6 +148,20 @@ class ReplicaRecoveryTest {
         Files.createDirectory(replicas.removeLast().root().resolve(ReplicaFiles.STARTS));
         assertThat(recover(own, peers, 3)).hasSize(1);
         assertIntact();
+    }
+
+    @Test
+    void partitionsThatKafkaIsDiscardingKeepNoMalformedFile() throws IOException {
+        create(false);
+        Path deleted = Files.createDirectory(replicas.getFirst().root().resolve("old-0.1f-delete"));
+        Path unassigned = Files.createDirectory(deleted.resolveSibling("old-1"));
+        for (String name : List.of(ReplicaFiles.TOPIC_ID, PartitionScan.EPOCHS, "0.log")) {
+            Files.createFile(deleted.resolve(name));
+            Files.createFile(unassigned.resolve(name));
+        }
+        recoverAll();
+        assertThat(deleted).doesNotExist();
+        assertThat(PartitionScan.names(unassigned)).containsExactly("0.log");
     }
 
     @Test
